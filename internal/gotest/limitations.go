@@ -52,6 +52,7 @@ type limitationSubject struct {
 func (w *world) setUpKernel(a *native.Alone) {
 	w.limitations = limitations{}
 	a.EvenPorts, a.KnowsPackages = w.config.Behaviour.EvenPorts, w.config.Behaviour.KnowsPackages
+	a.AIO = w.config.Behaviour.AIO
 	a.RevisedSockets, a.Limited = w.config.Behaviour.RevisedSockets, w.noteLimitation
 	if w.flags.User {
 		a.User = linux.OrdinaryUser

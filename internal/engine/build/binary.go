@@ -29,7 +29,12 @@ func packBinary(ctx context.Context, s Source) (*program.Executable, error) {
 		return nil, err
 	}
 	e.Binary, e.Image, e.Module = collection.Program, files.Path, ""
-	e.Hash = fmt.Sprintf("%x", sha256.Sum256(fmt.Appendln(nil, e.Hash, e.Binary, files.Hash)))
+	e.IdleFork = s.IdleFork
+	hashed := fmt.Appendln(nil, e.Hash, e.Binary, files.Hash)
+	if e.IdleFork {
+		hashed = append(hashed, "idle fork"...)
+	}
+	e.Hash = fmt.Sprintf("%x", sha256.Sum256(hashed))
 	return e, nil
 }
 

@@ -29,7 +29,7 @@ type blockedCall struct {
 	in       *open   // what it waits for
 	until    int64   // its timeout, or never
 	timedOut bool
-	sent     int64
+	sent     int64  // bytes, or requests of io_submit
 	received []byte // with MSG_WAITALL
 
 	onWallClock bool   // a step of that clock moves until
@@ -150,6 +150,9 @@ func (p *Process) block(c *call, o *open, direction sockets.Direction, result in
 	}
 	if direction == sockets.Receiving && p.revised() && o.readiness()&linux.POLLRDHUP != 0 {
 		return 0
+	}
+	if o.leadsToIdleChild() {
+		return p.needChild("waits at a pipe or socket for")
 	}
 	return p.waitToTransfer(c, o, o.timeout(direction))
 }

@@ -20,13 +20,15 @@ import (
 func TestCallsOfCAreThoseOfLinux(t *testing.T) {
 	testlevel.Costly(t, "builds programs")
 	program := filepath.Join(t.TempDir(), "calls")
-	compile := exec.Command("gcc", "-w", "-DALONE", "-static", "-pthread", "-o", program, "testdata/calls/calls.c")
+	compile := exec.Command("gcc", "-w", "-DALONE", "-static", "-pthread", "-o", program, "testdata/calls/calls.c", "testdata/calls/aio.c", "testdata/calls/fork.c")
 	if out, err := compile.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	const common = "transfers timeouts hangups interruptions masks timers frames machine locks addresses ends"
+	const common = "transfers timeouts hangups interruptions masks timers frames machine locks addresses ends aioTransfers aioRefusals aioWaits"
 	t.Run("binary", func(t *testing.T) { compareCalls(t, program, build.Source{Binary: program}, common+" process last") })
 	t.Run("cgo", func(t *testing.T) { compareCalls(t, program, build.Source{Dir: "testdata/calls", Cgo: true}, common) })
+	t.Run("faults of AIO", func(t *testing.T) { checkFaultsOfAIO(t, mustBuild(t, build.Source{Binary: program})) })
+	t.Run("idle fork", func(t *testing.T) { checkIdleFork(t, program) })
 }
 
 func compareCalls(t *testing.T, program string, source build.Source, parts string) {
@@ -66,7 +68,7 @@ func compareCalls(t *testing.T, program string, source build.Source, parts strin
 			"urgent": "sendto with MSG_OOB", "profile": "setitimer with CPU time", "inherit": "futex with priority inheritance",
 			"change": "FUTEX_WAKE_OP", "bare": "cannot preempt C", "grow": "needs more than",
 			"hinted": "needs more than", "copies": "needs more than", "stacks": "needs more than",
-			"source": "write with a buffer", "target": "read with a buffer",
+			"source": "write with a buffer", "target": "read with a buffer", "aioPoll": "io_submit for more than",
 		} {
 			m := start(t, 1, part)
 			m.w.pass(time.Second)

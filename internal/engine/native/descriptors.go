@@ -29,6 +29,8 @@ type open struct {
 	blocked        []int64 // callers that wait for a change
 	interests      []*interest
 	holders        *holders // nil unless a child has inherited the description
+	otherEnd       *open    // of a pipe or a socket pair
+	isInIdleChild  bool
 }
 
 type descriptor struct {
@@ -84,6 +86,7 @@ func (p *Process) installPair(a, b *open, at int64, flags int) int64 {
 		p.closeDescriptor(int(first))
 		return second
 	}
+	a.otherEnd, b.otherEnd = b, a
 	return p.putWords(at, first|second<<32)
 }
 
@@ -106,7 +109,11 @@ func (p *Process) closeDescriptor(fd int) {
 		for len(o.interests) > 0 {
 			o.interests[0].remove()
 		}
-		o.release()
+		if o.isInIdleChild {
+			p.leaveToIdleChild(o)
+		} else {
+			o.release()
+		}
 	}
 }
 
@@ -248,8 +255,12 @@ func (p *Process) vector(at, count int64) (parts [][2]int64, buffer []byte) {
 		n := min(max(word(raw, 2*i+1), 0), abi.SimMaxIO-total)
 		parts, total = append(parts, [2]int64{word(raw, 2*i), n}), total+n
 	}
-	p.scratch = slices.Grow(p.scratch[:0], int(total))
-	return parts, p.scratch[:total]
+	return parts, p.scratchOf(total)
+}
+
+func (p *Process) scratchOf(length int64) []byte {
+	p.scratch = slices.Grow(p.scratch[:0], int(length))
+	return p.scratch[:length]
 }
 
 func (p *Process) scatter(parts [][2]int64, b []byte) {
@@ -284,12 +295,16 @@ func (p *Process) writeAt(c *call, o *open) int64 {
 
 // written makes a write wait if it has to: for room, or for the disk.
 func (p *Process) written(c *call, o *open, n int64) int64 {
-	if o.file != nil && c.Caller != 0 && p.config.FileWritten != nil && p.state != ended {
-		p.config.FileWritten(o.path, c.in[0])
-	}
+	p.noteWritten(c, o, c.in[0])
 	if o.file != nil && n > 0 && o.file.Synchronous() && p.state != ended {
 		return p.await(c, n, o.file.AfterWrite)
 	}
 	o.full = o.full || n < int64(len(c.in[0])) || n < 0
 	return p.block(c, o, sockets.Sending, n)
+}
+
+func (p *Process) noteWritten(c *call, o *open, b []byte) {
+	if o.file != nil && c.Caller != 0 && p.config.FileWritten != nil && p.state != ended {
+		p.config.FileWritten(o.path, b)
+	}
 }

@@ -33,24 +33,27 @@ func (p *Process) serveAt(place *Place, path string, c *call, serve handler) int
 // callers from the stack.
 func atWrite(serve handler) handler {
 	return func(p *Process, c *call) int64 {
-		if !p.config.WritePlaces || p.guest.header.Depths[abi.SimAtDisk] == 0 || c.Caller == 0 || c.Predicted != 0 {
-			return serve(p, c)
-		}
-		o := p.open(c.int(0))
-		if o == nil || o.file == nil {
-			return serve(p, c)
-		}
-		place, _ := placesOf(p.binary).find(p.binary, p.framesOfWrite(c)) // any other place reports the error
-		if place == nil || place.Library == "log" {
-			return serve(p, c)
-		}
-		return p.serveAt(place, o.path, c, serve)
+		return p.serveOnStack(c, p.open(c.int(0)), true, serve)
 	}
 }
 
-func (p *Process) framesOfWrite(c *call) frames {
+// serveOnStack is serveAt for a write, or for another call of the disk whose place the guest does not report. o may be nil.
+func (p *Process) serveOnStack(c *call, o *open, writes bool, serve handler) int64 {
+	isWatched := p.config.WritePlaces && p.guest.header.Depths[abi.SimAtDisk] != 0
+	canPause := c.Caller != 0 && c.Predicted == 0
+	if !isWatched || !canPause || o == nil || o.file == nil {
+		return serve(p, c)
+	}
+	place, _ := placesOf(p.binary).find(p.binary, p.framesOnStack(c, writes)) // any other place reports the error
+	if place == nil || place.Library == "log" {
+		return serve(p, c)
+	}
+	return p.serveAt(place, o.path, c, serve)
+}
+
+func (p *Process) framesOnStack(c *call, writes bool) frames {
 	const inSyscall = 2 // the innermost callers are the same for all writes
-	at := frames{disk: true, writes: true, operation: abi.SimSystemCall}
+	at := frames{disk: true, writes: writes, operation: abi.SimSystemCall}
 	if p.thread != nil {
 		copy(at.callers[:], p.callersInC())
 		return at

@@ -48,11 +48,15 @@ func (p *Process) exitGroup(c *call) int64 {
 // reading makes the handler of a call that reads.
 func reading(serve func(*Process, *call, *open) int64) handler {
 	return onOpen(func(p *Process, c *call, o *open) int64 {
-		if o.file != nil {
-			p.noteRead(FileRead{Inode: o.file.Stat().Inode})
-		}
+		p.noteReadOf(o)
 		return serve(p, c, o)
 	})
+}
+
+func (p *Process) noteReadOf(o *open) {
+	if o.file != nil {
+		p.noteRead(FileRead{Inode: o.file.Stat().Inode})
+	}
 }
 
 func (p *Process) noteRead(read FileRead) { p.last.read, p.last.readAt = read, p.now }

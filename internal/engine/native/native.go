@@ -47,6 +47,8 @@ type Config struct {
 	Restarts uint64
 	// KnowsPackages takes the owner of a place from program.Executable.Packages, and not from the path of its package.
 	KnowsPackages bool
+	// AIO gives the kernel its asynchronous I/O. Without it, io_setup fails with ENOSYS.
+	AIO bool
 	// Observer may be nil. It needs a Scheduler.
 	Observer Observer
 	// HidesKernel is called when the process asks for routes, or uses a file of /proc or /sys that is not a basic one. With
@@ -131,7 +133,7 @@ type Boot struct {
 type Exit struct {
 	Code   int    // the argument of exit
 	Signal Signal // if not 0, this signal has ended the process. Kill gives SIGKILL.
-	// Err is an *UnsupportedError or a *LimitError if the simulator could not go on with the process.
+	// Err is an *UnsupportedError, an *IdleChildError or a *LimitError if the simulator could not go on with the process.
 	// That is no violation.
 	Err error
 }
@@ -167,6 +169,7 @@ const (
 	Addresses
 	BadBuffer
 	RecoveredFault
+	Fork
 )
 
 // containerCommand works in sh and in PowerShell. Its volumes keep Go's caches and the installed command between runs.
@@ -193,6 +196,8 @@ func (e *UnsupportedError) Error() string {
 		return "the program calls " + e.Name + " with a buffer at a bad address, such as past the end of a mapped file; Linux returns EFAULT or a short count, which the simulator cannot do"
 	case RecoveredFault:
 		return "the program makes an " + e.Name + "; it may recover from that SIGBUS with debug.SetPanicOnFault, which works only in a build with cgo"
+	case Fork:
+		return "the program starts another program (" + e.Name + "), which the simulator cannot do; switch that off, or set idle_fork = true if the child is only an idle helper, as that of Erlang is"
 	case Exec:
 		return "the program starts another program (" + e.Name + "), which the simulator cannot do; switch that off, or run the other program as a process of the cluster"
 	}

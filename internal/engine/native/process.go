@@ -42,7 +42,9 @@ type Process struct {
 	blockedCalls []blockedCall
 	nothing      open // calls wait for it if only a timeout or a signal ends them
 	timers       []*timer
-	timersMade   int64 // by timer_create
+	timersMade   int64         // by timer_create
+	aioContexts  []*aioContext // by their ids; nil for a free one
+	idleChildren int64
 
 	imageDirectory string // the working directory, if only the image has it
 

@@ -219,6 +219,9 @@ func (p *Process) sendWith(c *call, o *open, flags int) int64 {
 	if len(m) == 0 {
 		return failure(linux.EFAULT)
 	}
+	if o.leadsToIdleChild() { // the message may pass descriptors, which the sockets refuse
+		return p.needChild(sendsWork)
+	}
 	source, errno := o.socket.SourceIn(p.fetch(word(m, messageControl), word(m, messageControlLength)))
 	if errno == linux.EOPNOTSUPP && p.thread != nil {
 		return p.lackPart(c, "with a control message such as SCM_RIGHTS")
@@ -235,7 +238,11 @@ func (p *Process) sendWith(c *call, o *open, flags int) int64 {
 
 // gather returns the bytes of a struct msghdr.
 func (p *Process) gather(m []byte) []byte {
-	parts, b := p.vector(word(m, messageVector), word(m, messageVectorLength))
+	return p.gatherParts(p.vector(word(m, messageVector), word(m, messageVectorLength)))
+}
+
+// gatherParts takes the results of vector.
+func (p *Process) gatherParts(parts [][2]int64, b []byte) []byte {
 	b = b[:0]
 	for _, part := range parts {
 		b = append(b, p.fetch(part[0], part[1])...)

@@ -79,6 +79,13 @@ var systemCalls = []callRow{
 	{"sync_file_range", "u", afterPlaceInC(openedPath, (*Process).advise), fixed("it makes nothing durable")},
 	{"fadvise64 readahead", "u", (*Process).advise, fixed("")},
 
+	// Asynchronous I/O.
+	{"io_setup", "uu", (*Process).setUpAIO, full},
+	{"io_destroy", "n", onAIO((*Process).destroyAIO), full},
+	{"io_submit", "nnn", onAIO((*Process).submitAIO), partial("only reads, writes and syncs of files; RWF_NOWAIT has no effect")},
+	{"io_getevents", "nnnnt", onAIO((*Process).takeAIOEvents), full},
+	{"io_cancel", "", fails(linux.EINVAL), full}, // Linux cancels no request for a file
+
 	// Paths.
 	{"truncate", "sn", afterPlaceInC(firstPath, noteWrite(onPath((*Process).truncate))), full},
 	{"getcwd", "nn", (*Process).workingDirectory, full},
@@ -173,9 +180,9 @@ var systemCalls = []callRow{
 
 	// Time, the process and the machine.
 	{"nanosleep", "tu", byLanguage((*Process).sleepThread, func(p *Process, c *call) int64 { return p.sleep(c, c.in[0]) }), full},
-	{"clone clone3 fork vfork", "", (*Process).exec, level{}},
+	{"clone clone3 fork vfork", "u", (*Process).fork, level{}},
 	{"execve", "s", (*Process).exec, level{}},
-	{"kill", "nn", byLanguage((*Process).sendSignal, (*Process).kill), oneProcess},
+	{"kill", "nn", orIdleChild(byLanguage((*Process).sendSignal, (*Process).kill)), oneProcess},
 	{"uname", "n", (*Process).uname, full},
 	{"gettimeofday", "n", func(p *Process, c *call) int64 {
 		return p.putWords(c.Args[0], (p.now+p.wall)/1e9, (p.now+p.wall)%1e9/1e3)
@@ -217,11 +224,11 @@ var systemCalls = []callRow{
 	{"getppid", "", returns(1), fixed("")},
 	{"getpriority", "", returns(20), fixed("")},
 	{"copy_file_range pidfd_open pidfd_send_signal rseq", "", fails(linux.ENOSYS), optional("ENOSYS")},
-	{"statx openat2 io_uring_setup io_setup capget capset pkey_alloc userfaultfd sched_getattr sched_setattr", "", fails(linux.ENOSYS), refused("ENOSYS")},
+	{"statx openat2 io_uring_setup capget capset pkey_alloc userfaultfd sched_getattr sched_setattr", "", fails(linux.ENOSYS), refused("ENOSYS")},
 	{"membarrier memfd_create close_range preadv2 pwritev2 epoll_pwait2 fanotify_init", "", fails(linux.ENOSYS), refused("ENOSYS")},
 	{"bpf perf_event_open seccomp landlock_create_ruleset get_mempolicy set_mempolicy mbind", "", fails(linux.ENOSYS), refused("ENOSYS")},
 	{"splice", "", fails(linux.EINVAL), optional("EINVAL")},
-	{"wait4 waitid", "", fails(linux.ECHILD), refused("ECHILD")},
+	{"wait4 waitid", "", (*Process).waitForIdleChild, refused("ECHILD")},
 	{"setxattr lsetxattr fsetxattr getxattr lgetxattr fgetxattr listxattr llistxattr flistxattr", "", fails(linux.EOPNOTSUPP), refused("EOPNOTSUPP")},
 	{"removexattr lremovexattr fremovexattr name_to_handle_at", "", fails(linux.EOPNOTSUPP), refused("EOPNOTSUPP")},
 

@@ -23,6 +23,8 @@ type Executable struct {
 	Assertions []string
 	// Binary is the path of a finished program in the archive Image. Path is then its loader, and Hash covers all three.
 	Binary, Image string
+	// IdleFork lets fork return a child that never runs. It needs Binary, and Hash covers it.
+	IdleFork bool `json:",omitempty"`
 
 	Raft []RaftLibrary `json:",omitempty"`
 	// Hooked says that build.Source.RaftHooks has changed the program, if only in a library that it never starts.

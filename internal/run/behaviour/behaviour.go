@@ -54,6 +54,7 @@ type Behaviour struct {
 	FewTestFlags   bool // Go tests get no flags that only have their defaults
 	MapsCache      bool // the fault read-error does not fail mmap
 	EvenPorts      bool // a drawn port for UDP can be even
+	AIO            bool // the kernel has asynchronous I/O
 	KnowsPackages  bool // the build says which packages are not of the standard library; older cases guess that from their paths
 	SnapshotHooks  bool // the known Raft libraries report their snapshots
 
@@ -117,6 +118,7 @@ func Of(k Keys) Behaviour {
 		Rereads:         k.Version >= 2,
 		WritesToReread:  k.Version >= 3,
 		EvenPorts:       k.Version >= 3,
+		AIO:             k.Version >= 3,
 		KnowsPackages:   k.Version >= 3,
 		Yields:          k.Version >= 3 && k.Runtime >= 2,
 		SnapshotHooks:   k.Version >= 2,

@@ -52,7 +52,11 @@ func (n *node) exited(exit native.Exit) {
 		n.Downtime = l.down
 	}
 	var limit *native.LimitError
+	var idle *native.IdleChildError
 	switch exemption, excused := n.exemption(e); {
+	case errors.As(exit.Err, &idle):
+		w.cutOff = cmp.Or(w.cutOff, fmt.Sprintf("on %s, %v", stage.NameOf(n.Proc), idle))
+		w.stage.End()
 	case w.workload.Own.Judges(n.Proc) && errors.As(exit.Err, &limit) && (limit.Limit == native.Spin || limit.Limit == native.Memory):
 		used := limit.Amount + " of real CPU time"
 		if limit.Limit == native.Memory {

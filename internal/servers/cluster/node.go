@@ -253,6 +253,7 @@ func (n *node) processConfig(l *life) native.Config {
 		Alive:         func() bool { return n.Death == stage.Alive },
 		Note:          n.noteListener(),
 		KnowsPackages: w.switches.KnowsPackages,
+		AIO:           w.switches.AIO,
 		HidesKernel:   w.hidesKernel,
 		Memory:        n.role.Memory,
 		LastBoot:      n.lastBoot,

@@ -14,6 +14,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
@@ -169,6 +170,8 @@ func addRole(r *clusterfile.Role, t *evidence.Tested) {
 	t.AddSearch(clusterfile.KeyFormed, levelOf(r.Formed != clusterfile.Formed{}))
 	t.AddPromise(evidence.AllRules(), "restart = false", -levelOf(!r.Restart))
 	t.AddPromise(evidence.AllRules(), "ask", -levelOf(r.Ask != nil))
+	forksIdly := slices.ContainsFunc(r.Builds, func(s build.Source) bool { return s.IdleFork })
+	t.AddPromise(evidence.AllRules(), "idle_fork", -levelOf(forksIdly))
 	t.AddPromise(ofExits, "may_exit", -levelOf(r.MayExit.Always))
 	t.AddPromise(ofPanics, "may_recover", -levelOf(r.MayRecover.Always))
 	for _, part := range distinct(r.GivesUp) {

@@ -23,14 +23,19 @@ var (
 		doc:     "The folder of an unpacked container image. `binary` is then a path inside it.",
 		example: `"rootfs"`,
 	})
+	keyIdleFork = declare(binaryKeys, "idle_fork", aFlag().or(false), about{
+		doc:     "Lets `fork` in a `binary` return a child that never runs, as Erlang needs it. If the program needs that child, the run is inconclusive.",
+		example: "true",
+	})
 )
 
 // readBinary changes a source by those keys.
 func readBinary(t table, s *build.Source) {
 	if t.has(keyPackage.name) {
-		s.Binary, s.Image, s.Include = "", "", nil
+		s.Binary, s.Image, s.Include, s.IdleFork = "", "", nil, false
 	}
 	s.Binary, s.Image = keyBinary.readOr(t, s.Binary), keyImage.readOr(t, s.Image)
+	s.IdleFork = keyIdleFork.readOr(t, s.IdleFork)
 	if keyInclude.in(t) {
 		s.Include = keyInclude.read(t)
 	}
@@ -50,7 +55,7 @@ func readBinary(t table, s *build.Source) {
 			k.fail(t, "is for a program in Go, and not for a binary: delete one of the two keys")
 		}
 	}
-	*s = build.Source{Dir: s.Dir, Binary: s.Binary, Image: s.Image, Include: s.Include, LibraryPath: s.LibraryPath}
+	*s = build.Source{Dir: s.Dir, Binary: s.Binary, Image: s.Image, Include: s.Include, LibraryPath: s.LibraryPath, IdleFork: s.IdleFork}
 	if folders, ok := keyEnv.read(t).values["LD_LIBRARY_PATH"].(string); ok {
 		s.LibraryPath = folders
 	}

@@ -29,8 +29,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-static void show(const char *call, long result) { printf("%s = %ld %s\n", call, result, result < 0 ? strerror(errno) : ""); }
-#define SHOW(call) show(#call, (call))
+#include "calls.h"
 
 static int s[2];
 static char big[20 << 20], small[1 << 16];
@@ -387,7 +386,8 @@ static void stopped(void) { handle(SIGTERM, 0); while (!count) sleep(1); }
 
 void run(const char *name) {
 	setvbuf(stdout, 0, _IOLBF, 0), sem_init(&semaphore, 0, 0), first = pthread_self();
-#define PART(f) if (!strcmp(name, #f)) f();
+	runAIO(name);
+	runFork(name);
 	PART(transfers) PART(timeouts) PART(hangups) PART(interruptions) PART(masks) PART(process)
 	PART(timers) PART(frames) PART(machine) PART(urgent) PART(stopped) PART(locks) PART(last)
 	PART(addresses) PART(ends) PART(hinted) PART(aborts) PART(exits) PART(recovers)
