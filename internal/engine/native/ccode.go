@@ -90,6 +90,16 @@ func (p *Process) frameOfC(address uint64) (f symbols.Frame, rule abi.SimRule, o
 	return ps.symbols.FrameOfC(p.code.inTable(address))
 }
 
+// outsideLibrary deletes the standard libraries from a result of callersInC.
+func (ps *places) outsideLibrary(callers []uint64) []uint64 {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	return slices.DeleteFunc(callers, func(address uint64) bool {
+		_, rule, _ := ps.symbols.FrameOfC(address)
+		return rule.IsLibrary
+	})
+}
+
 func isAboutC(c *call) bool {
 	hasKind := c.Args[2] >= abi.SimAsksForRule && c.Args[2] < kindOfNote
 	return c.Number == abi.SimReport && hasKind && len(c.in[0]) == 8

@@ -55,7 +55,11 @@ func (p *Process) framesOnStack(c *call, writes bool) frames {
 	const inSyscall = 2 // the innermost callers are the same for all writes
 	at := frames{disk: true, writes: writes, operation: abi.SimSystemCall}
 	if p.thread != nil {
-		copy(at.callers[:], p.callersInC())
+		callers := p.callersInC()
+		if p.config.WritePlacesInC { // a stack that begins in the C library is no place
+			callers = placesOf(p.binary).outsideLibrary(callers)
+		}
+		copy(at.callers[:], callers)
 		return at
 	}
 	stack := p.stackOf(c)

@@ -69,8 +69,8 @@ type Config struct {
 	// AtFile, if not nil, replaces AtPlace for calls of the disk. It gets each one, with the path as the program has named it.
 	// For a rename, that is the new path.
 	AtFile func(at *Place, path string) (stall time.Duration)
-	// WritePlaces gives AtFile the writes to files too.
-	WritePlaces bool
+	// WritePlaces gives AtFile the writes to files too. Those through the C library also need WritePlacesInC.
+	WritePlaces, WritePlacesInC bool
 	// Scheduler may be nil. With one, calls and switches of goroutines take as long as on a real machine.
 	Scheduler Scheduler
 	Watcher   Watcher // it may be nil

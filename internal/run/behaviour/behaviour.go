@@ -76,6 +76,7 @@ type Behaviour struct {
 	SureFaults     bool // half of the seeds of any server get the faults of nemesis/surefaults.go
 	BroadSweep     bool // the profile sweep tells kinds of files apart, kills servers, and can hit all at one crash point
 	WritePoints    bool // a write to a file is a crash point
+	WritePointsInC bool // so is a write through the C library
 	Yields         bool // goroutines of Go tests yield at the first passages of each place
 	Snapshots      bool // seeds have bulk writes and time jumps, and aim at snapshots and at forwarded requests
 }
@@ -123,6 +124,7 @@ func Of(k Keys) Behaviour {
 		Yields:          k.Version >= 3 && k.Runtime >= 2,
 		SnapshotHooks:   k.Version >= 2,
 		WritePoints:     k.Version >= 2,
+		WritePointsInC:  k.Version >= 3,
 		Snapshots:       k.Version >= 2,
 		WholeMachine:    k.Version >= 1,
 	}

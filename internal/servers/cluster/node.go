@@ -268,6 +268,7 @@ func (n *node) processConfig(l *life) native.Config {
 		arguments, c.AtPlace = slices.Concat(arguments, w.system.serverArgs), n.atPlace
 		if w.switches.ByFile {
 			c.AtFile, c.WritePlaces = n.atFile, w.switches.WritePoints
+			c.WritePlacesInC = w.switches.WritePointsInC
 		}
 		c.Written, c.OpensToWrite = w.written, n.opensToWrite
 		n.raft.node, c.Raft = n, &n.raft
