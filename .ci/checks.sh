@@ -126,7 +126,7 @@ stage_servers() {
 # These packages have no service, unlike zookeeperd and openvswitch-switch. So no server starts outside the simulator.
 stage_packages() {
 	local check="servers from Debian's packages" example
-	local packages=(zookeeper openjdk-17-jre-headless openvswitch-common gcc libc6-dev binutils)
+	local packages=(zookeeper openjdk-17-jre-headless openvswitch-common libdqlite0 python3 python3-kazoo gcc libc6-dev binutils)
 	has_native "$check" || return 0
 	if ! dpkg -s "${packages[@]}" &>/dev/null; then
 		if [ "${CI:-}" != true ] || [ "$(id -u)" != 0 ] || ! grep -qs '^VERSION_CODENAME=bookworm' /etc/os-release; then
@@ -136,10 +136,19 @@ stage_packages() {
 		install_packages "${packages[@]}"
 	fi
 	build simrun
-	for example in scenarios/hosted/examples/{ovsdb,zookeeper}; do
+	for example in scenarios/hosted/examples/{dqlite,ovsdb,zookeeper}; do
 		"$work/simrun" --cluster "$example" run calm --twice
-		"$work/simrun" --cluster "$example" campaign mixed --seeds "1-${RAFTSIM_PACKAGE_SEEDS:-10}" --known "$example/known.toml" --shrink 0 --hang 10m
+		"$work/simrun" --cluster "$example" campaign mixed --seeds "1-${RAFTSIM_PACKAGE_SEEDS:-10}" --known "$example/known.toml" --shrink 0 --hang 10m -v | tee "$work/${example##*/}.log"
 	done
+	check_dqlite
+}
+
+# check_dqlite follows its campaign. Some server must have had a snapshot, and the stored crash must still happen.
+check_dqlite() {
+	local example=scenarios/hosted/examples/dqlite
+	"$work/simrun" --cluster "$example" replay "$example/failed-write.seed" >>"$work/dqlite-replay.log" || true
+	grep milestone_a_server_has_a_snapshot "$work/dqlite.log"
+	grep SIGSEGV "$work/dqlite-replay.log"
 }
 
 # stage_findings replays each stored case of the examples. It must show its finding.
