@@ -141,12 +141,13 @@ stage_packages() {
 		"$work/simrun" --cluster "$example" campaign mixed --seeds "1-${RAFTSIM_PACKAGE_SEEDS:-10}" --known "$example/known.toml" --shrink 0 --hang 10m -v | tee "$work/${example##*/}.log"
 	done
 	check_dqlite
+	"$work/simrun" --cluster scenarios/hosted/examples/zookeeper/kazoo.toml run calm --twice
 }
 
 # check_dqlite follows its campaign. Some server must have had a snapshot, and the stored crash must still happen.
 check_dqlite() {
 	local example=scenarios/hosted/examples/dqlite
-	"$work/simrun" --cluster "$example" replay "$example/failed-write.seed" >>"$work/dqlite-replay.log" || true
+	"$work/simrun" --cluster "$example" replay "$example/failed-write.seed" >"$work/dqlite-replay.log" || true
 	grep milestone_a_server_has_a_snapshot "$work/dqlite.log"
 	grep SIGSEGV "$work/dqlite-replay.log"
 }

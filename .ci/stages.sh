@@ -11,7 +11,7 @@ trap 'rm -rf "$work"' EXIT
 
 # The folders of the modules that have packages. Each has the path raftsim/FOLDER, except the example docs/counter.
 modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted scenarios/hosted/hashicorp scenarios/hosted/simclient internal/command/cifiles/nights docs/counter)
-examples=(scenarios/hosted/examples/*/) # modules whose servers take minutes to build; .ci/run does not start those
+examples=($(dirname scenarios/hosted/examples/*/go.mod)) # modules whose servers take minutes to build; .ci/run does not start those
 
 passes= # the folder with a file for each stage that has passed; empty if the script remembers nothing
 

@@ -59,6 +59,14 @@ func TestBinaryNamesTheFilesThatItLacks(t *testing.T) {
 	}
 }
 
+func TestWaitForAnIdleChildIsInconclusive(t *testing.T) {
+	play(t, serverInC(t, `["sync"]`, "['forks']\nidle_fork = true")).ends(t, "", "")
+	r := play(t, serverInC(t, `["sync"]`, "['waits']\nidle_fork = true"))
+	if r.Signature != "" || !strings.Contains(r.Undecided, "on n1, the program waits in wait4") {
+		t.Errorf("violations %v, undecided %q", r.Violations, r.Undecided)
+	}
+}
+
 type tracedLog struct{ lines []string }
 
 func (*tracedLog) Step(uint64, sim.Event, []byte, uint64) {}

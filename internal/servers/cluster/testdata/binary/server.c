@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 int port(void); // in a library
@@ -107,6 +108,8 @@ int main(int argc, char **argv) {
 	if (!strcmp(argv[1], "denywrite")) return map(8192, MAP_DENYWRITE)[4096];
 	if (!strcmp(argv[1], "grow")) return ((char *)mremap(map(5, 0), 5, 8192, MREMAP_MAYMOVE))[4096];
 	if (!strcmp(argv[1], "refused")) return socket(AF_PACKET, SOCK_RAW, 0) < 0;
+	if (!strcmp(argv[1], "forks")) assert(fork() > 0);
+	if (!strcmp(argv[1], "waits")) waitpid(fork(), 0, 0);
 	if (!strcmp(argv[1], "random")) {
 		long n;
 		__asm__ volatile("rdrand %0" : "=r"(n));
