@@ -52,7 +52,7 @@ replay_servers() {
 }
 
 # The stage packages runs the other examples.
-examples_in_go() { grep -L '^binary = ' "${examples[@]/%/cluster.toml}" | xargs dirname | xargs basename -a; }
+examples_in_go() { grep -L '^binary = ' "${examples[@]/%//cluster.toml}" | xargs dirname | xargs basename -a; }
 
 copy_examples() {
 	mkdir "$1"
