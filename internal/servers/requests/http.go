@@ -4,8 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"compress/gzip"
-	"compress/zlib"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -137,21 +135,14 @@ func readAll(body io.Reader) ([]byte, error) {
 	return all, err
 }
 
-// decode undoes the Content-Encoding of a body.
-func decode(body []byte, encoding string) (plain []byte, err error) {
-	var in io.Reader
-	switch strings.ToLower(encoding) {
-	case "gzip", "x-gzip":
-		in, err = gzip.NewReader(bytes.NewReader(body))
-	case "deflate":
-		in, err = zlib.NewReader(bytes.NewReader(body))
-	case "br", "zstd", "compress", "snappy", "lz4":
-		err = OwnError{errors.New("the client reads only gzip and deflate: correct Accept-Encoding in headers")}
-	default: // as net/http does; some servers name their character set here
+// decode is decoderOf for a whole body.
+func decode(body []byte, encoding string) ([]byte, error) {
+	if encoding == "" {
 		return body, nil
 	}
+	in, err := decoderOf(bytes.NewReader(body), encoding)
 	if err != nil {
-		return nil, fmt.Errorf("the answer has the encoding %s: %w", encoding, err)
+		return nil, err
 	}
 	return readAll(in)
 }

@@ -73,7 +73,7 @@ func (c *client) usesTLS(to target) bool {
 // moved reports whether HTTP itself says that a request had no effect, and names another place for it. Servers also answer
 // with 302 and 303 after they have done the work. So a write follows 302 only to another server, and never 303.
 func (r Request) moved(a answer, toAnother bool) bool {
-	reads := r.Words[0] == http.MethodGet && r.Result == Value || r.Result == List
+	reads := r.Words[0] == http.MethodGet && r.Result == Value || r.Result == List || r.Extras.Events != nil
 	switch a.status {
 	case http.StatusMovedPermanently, http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
 		return true

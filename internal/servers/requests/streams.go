@@ -1,7 +1,6 @@
 package requests
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
@@ -33,7 +32,7 @@ func (s *stream) exchangeGRPC(caller Caller, connection net.Conn, call Call, ser
 	call.Deadline = time.Now().Add(longerThanAnyRun)
 	call.Each = func(message Reply) bool {
 		a = message.answer()
-		goesOn, err = s.take(server, a, nil)
+		goesOn, err = s.take(server, a, streamMessage{text: a.text})
 		return goesOn
 	}
 	end := caller(connection, call)
@@ -45,7 +44,7 @@ func (s *stream) exchangeGRPC(caller Caller, connection net.Conn, call Call, ser
 
 // exchangeHTTP returns the last message. The body has documents of JSON, or server-sent events.
 func (s *stream) exchangeHTTP(connection net.Conn, request *http.Request, server string) (answer, error) {
-	request.Header.Del("Accept-Encoding")
+	request.Header.Del("Accept-Encoding") // a server that compresses may hold events back
 	response, err := send(connection, request)
 	if err != nil {
 		return answer{}, err
@@ -57,14 +56,17 @@ func (s *stream) exchangeHTTP(connection net.Conn, request *http.Request, server
 	if response.ContentLength < 0 && s.request.meaning(a) == Success {
 		s.endOperation(report{Is: answered, Server: server})
 	}
-	next := documentsOf(response.Body)
-	if strings.HasPrefix(response.Header.Get("Content-Type"), "text/event-stream") {
-		next = serverSentEventsOf(response.Body)
+	next, err := messagesOf(response)
+	if errors.Is(err, io.EOF) { // an empty body can have an encoding
+		return a, nil
+	}
+	if err != nil {
+		return a, err
 	}
 	for {
-		text, lines, err := next()
+		m, err := next()
 		if _, isPlainText := errors.AsType[*json.SyntaxError](err); isPlainText {
-			return s.endWithText(a, text)
+			return s.endWithText(a, m.text)
 		}
 		if err == io.EOF {
 			return a, nil
@@ -72,8 +74,8 @@ func (s *stream) exchangeHTTP(connection net.Conn, request *http.Request, server
 		if err != nil {
 			return a, err
 		}
-		a.text = text
-		goesOn, err := s.take(server, a, lines)
+		a.text = m.text
+		goesOn, err := s.take(server, a, m)
 		if !goesOn {
 			return a, err
 		}
@@ -84,48 +86,41 @@ func (s *stream) exchangeHTTP(connection net.Conn, request *http.Request, server
 func (s *stream) endWithText(a answer, text string) (answer, error) {
 	a.text = strings.TrimSpace(text)
 	if means := s.request.meaning(a); means == Success || means == "" {
-		return a, OwnError{fmt.Errorf("the message %.140q is not JSON: if it is an error, list a part of it under error", a.text)}
+		return a, OwnError{fmt.Errorf("the message %.140q is not JSON: if it is an error, list a part of it under error. "+
+			"A feed must have JSON, or the Content-Type text/event-stream", a.text)}
 	}
 	return a, nil
 }
 
-// messageReader returns the next whole message, and its lines if it is a server-sent event.
-type messageReader func() (text string, lines map[string]string, err error)
+// streamMessage is a document of JSON, or a server-sent event.
+type streamMessage struct {
+	text       string
+	sse        map[string]string // the fields of a server-sent event, or nil
+	inheritsID bool              // its id is that of the event before it
+}
+
+// messageReader returns the next whole message.
+type messageReader func() (streamMessage, error)
+
+func messagesOf(response *http.Response) (messageReader, error) {
+	body, err := decoderOf(response.Body, response.Header.Get("Content-Encoding"))
+	if err != nil {
+		return nil, err
+	}
+	if strings.HasPrefix(strings.ToLower(response.Header.Get("Content-Type")), "text/event-stream") {
+		return serverSentEventsOf(body), nil
+	}
+	return documentsOf(body), nil
+}
 
 func documentsOf(body io.Reader) messageReader {
 	in := json.NewDecoder(body)
-	return func() (string, map[string]string, error) {
+	return func() (streamMessage, error) {
 		var document json.RawMessage
 		err := in.Decode(&document)
 		if err != nil {
 			document, _ = io.ReadAll(in.Buffered()) // it is in memory
 		}
-		return string(document), nil, err
-	}
-}
-
-func serverSentEventsOf(body io.Reader) messageReader {
-	in := bufio.NewReader(body)
-	return func() (string, map[string]string, error) {
-		var data []string
-		lines := map[string]string{}
-		for {
-			line, err := in.ReadString('\n')
-			line = strings.TrimRight(line, "\r\n")
-			name, value, _ := strings.Cut(line, ":")
-			value = strings.TrimPrefix(value, " ")
-			switch {
-			case err != nil:
-				return "", nil, err
-			case line == "" && data != nil:
-				return strings.Join(data, "\n"), lines, nil
-			case line == "":
-				clear(lines)
-			case name == "data":
-				data = append(data, value)
-			default:
-				lines[name] = value
-			}
-		}
+		return streamMessage{text: string(document)}, err
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -18,6 +19,9 @@ import (
 
 // Compacted is the meaning of a response that refuses the position of a watch.
 const Compacted Meaning = "compacted"
+
+// Heartbeat is the meaning of a message without events. The part of its rule can also be the type of a server-sent event.
+const Heartbeat Meaning = "heartbeats"
 
 // These are the placeholders for the first position that a watch wants, and for the one before it.
 const (
@@ -139,15 +143,14 @@ func (s *stream) endOperation(end report) {
 	}
 }
 
-// take reports the events of a message. lines has the fields of a server-sent event. A rule can end the stream.
-func (s *stream) take(server string, a answer, lines map[string]string) (goesOn bool, err error) {
-	if means := s.request.meaning(a); means != Success && means != "" {
+// take reports the events of a message. A rule can end the stream.
+func (s *stream) take(server string, a answer, m streamMessage) (goesOn bool, err error) {
+	if means := s.request.meaning(a); means != Success && means != Heartbeat && means != "" {
 		return false, nil
 	}
-	elements, _ := valuesAt(a.text, s.request.Extras.Events.List)
 	w := Watched{Message: cmp.Or(a.wire, a.text)}
-	for _, element := range elements {
-		e, isEvent, err := s.eventIn(element, a.text, lines)
+	for _, element := range s.elementsOf(m) {
+		e, isEvent, err := s.eventIn(element, m)
 		if err != nil {
 			return false, err
 		}
@@ -161,38 +164,77 @@ func (s *stream) take(server string, a answer, lines map[string]string) (goesOn 
 	return true, nil
 }
 
-// eventIn reads an element of a message. One without a key, such as a heartbeat, is not an event.
-func (s *stream) eventIn(element, message string, lines map[string]string) (e Event, isEvent bool, err error) {
-	fields := s.request.Extras.Events
-	at := func(place string) string {
-		if name, found := strings.CutPrefix(place, SSEPrefix); found {
-			return lines[name]
-		}
-		document := element
-		if strings.HasPrefix(place, MessagePrefix) {
-			document = message
-		}
-		texts, _ := valuesAt(document, strings.TrimPrefix(place, MessagePrefix))
-		return strings.Join(texts, "\n")
+// elementsOf returns the parts of a message that may be events.
+func (s *stream) elementsOf(m streamMessage) []string {
+	if s.isHeartbeat(m) {
+		return nil
 	}
-	position := numberIn(at(fields.Position))
+	fields := s.request.Extras.Events
+	elements, isJSON := valuesAt(m.text, fields.List)
+	isPlain := fields.Value == SSEPrefix+"data" || !isJSON && fields.marksDelete(m.text, m)
+	if isPlain && fields.List == "" {
+		return []string{m.text}
+	}
+	return elements
+}
+
+func (s *stream) isHeartbeat(m streamMessage) bool {
+	switch strings.ToLower(m.sse["event"]) {
+	case "ping", "heartbeat", "keepalive", "keep-alive":
+		return true
+	}
+	return slices.ContainsFunc(s.request.Rules, func(rule Rule) bool {
+		return rule.Means == Heartbeat && (strings.Contains(m.text, rule.Part) || m.sse["event"] == rule.Part)
+	})
+}
+
+func (f *EventFields) marksDelete(element string, m streamMessage) bool {
+	return f.Deleted != "" && (strings.Contains(element, f.Deleted) || m.sse["event"] == f.Deleted)
+}
+
+// eventIn reads an element of a message. An event needs a key. If events have no field for that, it needs a value or must be a delete.
+func (s *stream) eventIn(element string, m streamMessage) (e Event, isEvent bool, err error) {
+	fields := s.request.Extras.Events
+	written := m.textAt(fields.Position, element)
+	if fields.Key == "" && fields.Position == SSEPrefix+"id" && m.inheritsID { // the next change of one key needs a new position
+		written = ""
+	}
+	position := numberIn(written)
 	hasPosition := position != nil && *position > 0
-	e = Event{Key: s.key, Value: s.decoded(at(fields.Value))}
-	isEvent = hasPosition || e.Value != ""
+	isMarked := fields.marksDelete(element, m)
+	e = Event{Key: s.key, Value: s.decoded(m.textAt(fields.Value, element))}
+	isEvent = e.Value != "" || isMarked || hasPosition && fields.Deleted == ""
 	if fields.Key != "" {
-		key := at(fields.Key)
+		key := m.textAt(fields.Key, element)
 		e.Key, isEvent = s.keyOf(key), key != ""
 	}
 	switch {
 	case !isEvent:
 		return e, false, nil
+	case position == nil && written != "":
+		return e, false, OwnError{fmt.Errorf("an event has the position %.40q, but raftsim can order only whole numbers: "+
+			"correct event_position, or translate such tokens in a client program", written)}
 	case !hasPosition:
-		return e, false, OwnError{fmt.Errorf("the event %.140s has no position from 1 at %q: correct event_position", element, fields.Position)}
-	case fields.Deleted != "" && (strings.Contains(element, fields.Deleted) || lines["event"] == fields.Deleted):
+		return e, false, OwnError{fmt.Errorf("the event %.140s has no position from 1 at %q: "+
+			"correct event_position, or list it under heartbeats", element, fields.Position)}
+	case isMarked:
 		e.Value = ""
 	}
 	e.Position = *position
 	return e, true, nil
+}
+
+// textAt returns a field of an element, or of the message around it.
+func (m streamMessage) textAt(place, element string) string {
+	if name, found := strings.CutPrefix(place, SSEPrefix); found {
+		return m.sse[name]
+	}
+	path, isOfMessage := strings.CutPrefix(place, MessagePrefix)
+	if isOfMessage {
+		element = m.text
+	}
+	texts, _ := valuesAt(element, path)
+	return strings.Join(texts, "\n")
 }
 
 // keyOf returns a key without its prefix. A key that lacks the prefix gets quotes, so that it is not one of the workload.
