@@ -4,6 +4,7 @@
 // The delete of a missing key may have an event or none. Times are any numbers that rise, and positions count from 1.
 //
 // With W writes and absences, S streams and E events, Check needs O(W² + S·W·log E + E) steps for a legal history.
+// Each change that a stream skips adds O(W).
 package watches
 
 import (
@@ -62,6 +63,7 @@ type Stream struct {
 	Key    string // "" for all keys
 	From   uint64 // the first position that it has asked for
 	Events []Event
+	Skips  bool // it may leave out a change that a newer change of its key has replaced
 }
 
 // Harm says what is wrong with an event.
@@ -89,6 +91,7 @@ type Problem struct {
 	Operation, Witness int
 	Key                string // of a missed event
 	Low, High          uint64 // its possible positions
+	MayBeReplaced      bool   // Stream.Skips would allow this gap
 }
 
 // Check returns the first problem with each harm. All keys must share one counter of positions. At a position in doubt, it
@@ -224,6 +227,7 @@ func (l *log) demands() (all []demand) {
 }
 
 func (c *check) findGaps(l *log) {
+	successors := l.successorsByKey()
 	for _, d := range l.demands() {
 		for at, s := range l.streams {
 			after := l.eventAfterGap(s, d)
@@ -231,6 +235,10 @@ func (c *check) findGaps(l *log) {
 				continue
 			}
 			p := problem(MissedWrite, at, s.Events[after].index)
+			p.MayBeReplaced = c.doubts.Touch(d.low, s.Events[after].Position) || l.mayBeReplaced(d, s.Events[:after+1], successors[d.key])
+			if s.Skips && p.MayBeReplaced {
+				continue
+			}
 			if d.isDelete {
 				p.Harm = MissedDelete
 			}

@@ -16,10 +16,7 @@ const slots = 5
 func isLegal(left []Operation, position uint64, log []Event, streams []Stream) bool {
 	if position > slots {
 		isOwed := slices.ContainsFunc(left, func(o Operation) bool { return o.Return != Never })
-		return !isOwed && !slices.ContainsFunc(streams, func(s Stream) bool {
-			all := eventsFor(s, log)
-			return len(all) < len(s.Events) || !slices.Equal(all[:len(s.Events)], s.Events)
-		})
+		return !isOwed && !slices.ContainsFunc(streams, func(s Stream) bool { return !fits(s, eventsFor(s, log)) })
 	}
 	for at, o := range left {
 		mustWait := slices.ContainsFunc(left, func(other Operation) bool { return other.Return < o.Call })
@@ -35,6 +32,20 @@ func isLegal(left []Operation, position uint64, log []Event, streams []Stream) b
 		}
 	}
 	return isLegal(left, position+1, log, streams)
+}
+
+// fits reports whether a stream has the first of some events, except for those that it may skip.
+func fits(s Stream, all []Event) bool {
+	left := s.Events
+	for at, e := range all {
+		switch {
+		case len(left) > 0 && left[0] == e:
+			left = left[1:]
+		case !s.Skips || len(eventsFor(Stream{Key: e.Key}, all[at+1:])) == 0:
+			return len(left) == 0
+		}
+	}
+	return len(left) == 0
 }
 
 func changes(o Operation, log []Event) bool {
@@ -78,7 +89,8 @@ func drawHistory(t *rapid.T, isExact bool) (all []Operation, log []Event) {
 
 func drawStream(t *rapid.T, log []Event) Stream {
 	s := Stream{Key: rapid.SampledFrom([]string{"", "a"}).Draw(t, "key"), From: rapid.Uint64Range(1, 3).Draw(t, "from")}
-	s.Events = eventsFor(s, log)
+	s.Skips = rapid.Bool().Draw(t, "skips")
+	s.Events = slices.DeleteFunc(eventsFor(s, log), func(Event) bool { return s.Skips && rapid.Bool().Draw(t, "skipped") })
 	if len(s.Events) == 0 {
 		return s
 	}
@@ -98,7 +110,7 @@ func drawStream(t *rapid.T, log []Event) Stream {
 // Check never refuses a legal history. If each response has its position, it also refuses each other one.
 func TestCheckAgreesWithAllOrders(t *testing.T) {
 	harms := map[Harm]int{}
-	fixedseed.Check(t, 10_000, func(t *rapid.T) {
+	fixedseed.Check(t, 20_000, func(t *rapid.T) {
 		isExact := rapid.Bool().Draw(t, "exact")
 		operations, log := drawHistory(t, isExact)
 		streams := []Stream{drawStream(t, log), drawStream(t, log)}
@@ -106,12 +118,33 @@ func TestCheckAgreesWithAllOrders(t *testing.T) {
 		for _, p := range found {
 			harms[p.Harm]++
 		}
-		if (legal || isExact) && legal != (found == nil) {
+		isDecided := isExact && !mayHideAGap(operations, streams)
+		if (legal || isDecided) && legal != (found == nil) {
 			t.Fatalf("got %+v for %+v and %+v", found, operations, streams)
 		}
 	})
 	if len(harms) != int(MissedDelete)+1 {
 		t.Errorf("only these harms were found: %v", harms)
+	}
+}
+
+// mayHideAGap reports whether a stream skips, and a delete has found no value. Check lets each stream decide if that is a change.
+func mayHideAGap(operations []Operation, streams []Stream) bool {
+	skips := slices.ContainsFunc(streams, func(s Stream) bool { return s.Skips })
+	return skips && slices.ContainsFunc(operations, func(o Operation) bool { return !o.Changes })
+}
+
+func TestAStreamCannotSkipToAFutureWrite(t *testing.T) {
+	operations := []Operation{
+		{Key: "a", Values: []string{"x"}, Call: 1, Return: 2, Position: 1, Changes: true},
+		{Key: "b", Values: []string{"y"}, Call: 3, Return: 4, Position: 2, Changes: true},
+		{Key: "a", Values: []string{"z"}, Call: 6, Return: 7, Position: 3, Changes: true},
+	}
+	for at, want := range map[int64]int{5: 1, 6: 0} {
+		s := Stream{From: 1, Skips: true, Events: []Event{{Key: "b", Value: "y", Position: 2, At: at}, eventOf(operations[2], 3)}}
+		if p := Check(operations, []Stream{s}, nil); len(p) != want {
+			t.Errorf("at %d: got %+v", at, p)
+		}
 	}
 }
 

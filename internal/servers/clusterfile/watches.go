@@ -1,6 +1,7 @@
 package clusterfile
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -9,6 +10,11 @@ import (
 )
 
 var (
+	keyWatches = declare(workloadKeys, "watches", aWordOfWorkload(workload.EveryChange, workload.NewestChange), about{
+		doc:     "Whether a watch sends every change, or may skip to the newest change of a key.",
+		example: `"newest-change"`, otherwise: "`\"every-change\"`",
+	})
+
 	watchKeys = new(keySet)
 
 	keyEvents = declare(watchKeys, "events", aTrimmedText(), about{
@@ -25,6 +31,9 @@ var (
 	})
 	keyDeleted = declare(watchKeys, "deleted", aTrimmedText(), about{
 		doc: "A text in each delete, or its type as a server-sent event.", example: `"DELETED"`, otherwise: "a delete has no value",
+	})
+	keyHeartbeats = declare(watchKeys, string(requests.Heartbeat), aList(), about{
+		doc: "Texts in messages that have no events, or their types as server-sent events.", example: `["BOOKMARK"]`,
 	})
 	keyKeyPrefix = declare(watchKeys, "key_prefix", aText(), about{
 		doc: "The text before `${key}` in the keys of events.", example: `"/test/"`,
@@ -52,11 +61,22 @@ func (c *RequestClient) readWatch(t table, operation string, r *requests.Request
 	}
 	r.Extras.Events = fields
 	r.Rules = append(c.readRules(t, requests.Compacted), r.Rules...)
+	heartbeats := keyHeartbeats.read(t)
+	for _, part := range heartbeats {
+		r.Rules = append(r.Rules, requests.Rule{Means: requests.Heartbeat, Part: part})
+	}
 	switch {
 	case c.Redis:
-		keyRequest.fail(t, "a watch needs HTTP, gRPC or a client in Go")
+		keyRequest.fail(t, "a watch needs HTTP, gRPC or a client program")
+	case asksForUpgrade(r):
+		keyRequest.fail(t, "has the header Upgrade, but the built-in client has no WebSockets: watch from a client program")
+	case slices.Contains(heartbeats, ""):
+		keyHeartbeats.fail(t, `has an empty text, which is in all messages: name a part of a heartbeat, like "BOOKMARK"`)
+	case strings.HasPrefix(fields.Position, requests.HeaderPrefix):
+		keyEventPosition.fail(t, `cannot be a header, because each event needs its own position: name a field, like "revision"`)
 	case !slices.Contains(sent, requests.From) && !slices.Contains(sent, requests.After):
-		keyRequest.fail(t, "must send ${from}, the first position that the watch wants, or ${after}, the one before it")
+		keyRequest.fail(t, "must send ${from}, the first position that the watch wants, or ${after}, the one before it; "+
+			"raftsim cannot tell which events a feed owes if that can only start now")
 	case fields.Key == "" && !fields.OneKey:
 		keyEventKey.fail(t, `must name the field of an event that has its key, like "key", unless the request sends ${key}`)
 	case fields.Value == "":
@@ -66,6 +86,10 @@ func (c *RequestClient) readWatch(t table, operation string, r *requests.Request
 	case c.GRPC && t.err == nil:
 		c.Types.useEvents(fields)
 	}
+}
+
+func asksForUpgrade(r *requests.Request) bool {
+	return slices.ContainsFunc(slices.Sorted(maps.Keys(r.Headers)), func(name string) bool { return strings.EqualFold(name, "Upgrade") })
 }
 
 func refuseKeys(t table, why string, keys ...*declaration) {

@@ -22,6 +22,11 @@ watch = { request = 'GET /${from}', event_key = 'k', event_value = 'v', event_po
 		{"event_position", "position", "is not for a watch"},
 		{" position", " event_position", "only for the operation watch"},
 		{"'store'", "'key'", "watches all keys"},
+		{"${from}", "now", "can only start now"},
+		{"'p'", "'header:Index'", "cannot be a header"},
+		{"'p'", "'p', headers.upgrade = 'websocket'", "no WebSockets"},
+		{"'p'", "'p', heartbeats = ['']", "empty"},
+		{"'store'", "'store'\nworkload.watches = 'newest'", "must be every-change or newest-change"},
 		{"http", "redis", "needs HTTP, gRPC"},
 	} {
 		_, err := Parse(FileName, []byte(strings.Replace(file, c.old, c.with, 1)), testFaults)

@@ -153,6 +153,7 @@ func (f *File) readWorkload(t table, model string, clients []table, operator []w
 		Milestones: keyMilestones.read(t), IgnoredAssertions: keyIgnoredAssertions.read(t),
 		Isolation: strings.ToLower(strings.TrimSpace(keyIsolation.read(t))),
 		Positions: strings.ToLower(strings.TrimSpace(keyPositions.read(t))),
+		Watches:   strings.ToLower(strings.TrimSpace(keyWatches.read(t))),
 		Always:    always, Seldom: keySeldom.read(t), Clients: append(kinds, operator...),
 	}.Plan()
 	if wrong := new(workload.SettingError); errors.As(err, &wrong) {

@@ -116,28 +116,6 @@ func (ch *watchCheck) endsFinalWatch(c *client) bool {
 	return false
 }
 
-// owedTo returns the newest write, or a delete after it, if a stream lacks that event. Otherwise it returns nil.
-func (ch *watchCheck) owedTo(s *stream) *operation {
-	write, newest := ch.newestWrite(s.Key)
-	switch {
-	case write == nil, newest < s.From:
-		return nil
-	case s.last < newest:
-		return write
-	case s.last > newest:
-		return nil
-	}
-	for _, o := range ch.history {
-		isDelete := o.verb.does == deletes && o.outcome == answered
-		isWatched := o.Key == s.Key || s.Key == "" && slices.Contains(write.writtenKeys(), o.Key)
-		isLater := write.ret < o.call || o.results.Position != nil && *o.results.Position > newest
-		if isDelete && isWatched && isLater {
-			return o
-		}
-	}
-	return nil
-}
-
 // isConnected reports whether no fault can have ended the connection of an open stream without a sign.
 func (ch *watchCheck) isConnected(s *stream) bool {
 	for _, server := range ch.config.Servers {

@@ -47,7 +47,10 @@ func checkKinds() []checkKind {
 			name: "positions", rules: evidence.Rules{"LIN/" + WrongPosition},
 			start: newPositionCheck, operations: positionOperations, plan: (*Plan).planPositions, promises: (*Plan).positionPromises,
 		},
-		{name: "watches", rules: evidence.Rules{"LIN/" + WrongWatch}, start: newWatchCheck, operations: watchOperations, plan: (*Plan).planWatches},
+		{
+			name: "watches", rules: evidence.Rules{"LIN/" + WrongWatch},
+			start: newWatchCheck, operations: watchOperations, plan: (*Plan).planWatches, promises: (*Plan).watchPromises,
+		},
 		{name: "own checker", rules: evidence.Rules{"LIN/own-judge"}, start: newOwnCheck},
 		{name: "bulk writes", start: newBulkCheck},                                          // its violations have the rules of the keys
 		{name: "assertions", start: newAssertionCheck, promises: (*Plan).assertionPromises}, // each has a rule of its own

@@ -31,13 +31,26 @@ func (ch *watchCheck) judgeRefusals(scopes []string) {
 		}
 		serverHasIt := newest.ret < s.by.call && (s.by.Final || newest.endedAt == s.by.endedAt)
 		isUndisturbed := newest.faultsAtCall == s.faultsAtEnd && ch.restartBetween(newest, s.by) == noRestart
-		if wanted < *newest.results.Position || !serverHasIt || !isUndisturbed {
+		mayBeOld := wanted < *newest.results.Position || ch.writesLackPositions() && hasWriteAfter(newest, earlier)
+		if mayBeOld || !serverHasIt || !isUndisturbed {
 			ch.compactsItself = true
 			continue
 		}
 		ch.unchecked = cmp.Or(ch.unchecked, fmt.Sprintf("%s was refused at the newest position, which no client has compacted: %.200q. "+
 			"Correct the server or the key compacted, or let the server keep more events", s.name(), s.end))
 	}
+}
+
+// hasWriteAfter reports whether one of some operations may have changed a key after the write whose position a response names.
+func hasWriteAfter(named *operation, ops []*operation) bool {
+	write := named
+	if at := slices.IndexFunc(ops, func(o *operation) bool { return slices.Contains(o.writtenValues(), named.seen) }); at >= 0 {
+		write = ops[at]
+	}
+	return slices.ContainsFunc(ops, func(o *operation) bool {
+		changes := o.verb.does == deletes || o.written() != "" || len(o.lastWrites()) > 0
+		return changes && o != write && o.outcome != failed && write.call < o.latestEffect()
+	})
 }
 
 // firstAtNewestPosition returns the first operation that names the highest position of a key's counter, or nil.

@@ -21,6 +21,8 @@ type Settings struct {
 	Isolation string `toml:"isolation"`
 	// Positions says what the positions in responses count for: store, key or key-until-delete.
 	Positions string `toml:"positions"`
+	// Watches is what a watch sends: EveryChange or NewestChange. "" is the first.
+	Watches string `toml:"watches"`
 	// Operations has the weight of each operation. Without it, all those of the model have the same.
 	Operations map[string]int `toml:"operations"`
 	// Unjudged has the weights of further operations, which change nothing that the model sees. With the model own, the judge
@@ -81,6 +83,7 @@ type Plan struct {
 
 	TTL           time.Duration // see Settings
 	alwaysExpires bool
+	watchesSkip   bool // Settings.Watches is NewestChange
 
 	model      string
 	isolation  txn.Level

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/watches"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/machinecopy"
@@ -20,6 +21,12 @@ import (
 
 // Watch is the optional operation that opens a stream of events.
 const Watch = "watch"
+
+// These are the values of Settings.Watches.
+const (
+	EveryChange  = "every-change"
+	NewestChange = "newest-change"
+)
 
 const (
 	lastingSlot = iota
@@ -81,16 +88,29 @@ type watcher struct {
 }
 
 // planWatches gives Watch to every run, because the clients end with it.
-func (p *Plan) planWatches(*Settings) *SettingError {
-	if !p.has(Watch) {
+func (p *Plan) planWatches(s *Settings) *SettingError {
+	switch {
+	case !slices.Contains([]string{"", EveryChange, NewestChange}, s.Watches):
+		return wrong("watches", "must be %s or %s, not %q", EveryChange, NewestChange, s.Watches)
+	case !p.has(Watch) && s.Watches != "":
+		return wrong("watches", "is only for the operation watch of the model kv: add that operation, or remove this key")
+	case !p.has(Watch):
 		return nil
 	}
+	p.watchesSkip = s.Watches == NewestChange
 	v := &p.verbs[position(p.verbs, Watch)]
 	v.always = !v.seldom
 	if p.positions != ofStore && p.positions != ofKey {
 		return wrong("positions", `must be "store" or "key" for the operation watch, which starts at the position of a write`)
 	}
 	return nil
+}
+
+// watchPromises counts from the default, so that a record from before this key is the same. A negative level is also loose.
+func (p *Plan) watchPromises(t *evidence.Tested) {
+	if p.watchesSkip {
+		t.AddPromise(evidence.Rules{"LIN/" + WrongWatch}, "workload.watches", -1)
+	}
 }
 
 // begin sets the start of a watch.
@@ -113,7 +133,7 @@ func (ch *watchCheck) begin(o *operation) {
 	if c.kind.positions.SendsAfter { // many servers read 0 as "now"
 		in.From = max(in.From, 2)
 	}
-	s := &stream{Stream: watches.Stream{From: in.From}, by: o}
+	s := &stream{Stream: watches.Stream{From: in.From, Skips: ch.plan.watchesSkip}, by: o}
 	ch.of(c).slots[in.Slot] = s
 	ch.streams = append(ch.streams, s)
 	o.inputs.Watch = in
@@ -126,22 +146,6 @@ func (ch *watchCheck) scopeOf(c *client, key string) string {
 		return key
 	}
 	return ""
-}
-
-// newestWrite returns the acknowledged write of a value with the highest position. The key "" stands for all.
-func (ch *watchCheck) newestWrite(key string) (write *operation, position uint64) {
-	isWatched := func(name string) bool { return name == key || key == "" && ch.hasKey(name) }
-	for _, o := range slices.Backward(ch.history) {
-		at := o.results.Position
-		if at == nil || *at <= position {
-			continue
-		}
-		hasWritten := o.outcome == answered && !o.refused() && len(o.writtenValues()) > 0
-		if hasWritten && slices.ContainsFunc(o.writtenKeys(), isWatched) {
-			write, position = o, *at
-		}
-	}
-	return write, position
 }
 
 // resumeAt returns the position after the lasting stream. It is at most that of the newest write, so that a long poll returns.
@@ -273,7 +277,7 @@ func (ch *watchCheck) eventsOf(got requests.Watched) (all []watches.Event) {
 		all = append(all, event)
 	}
 	if got.Progress > 0 {
-		all = append(all, watches.Event{Kind: watches.Progress, Position: got.Progress + 1})
+		all = append(all, watches.Event{Kind: watches.Progress, Position: got.Progress + 1, At: ch.events})
 	}
 	return all
 }

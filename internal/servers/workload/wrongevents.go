@@ -81,7 +81,7 @@ func (ch *watchCheck) judgeStreams(scope string, others []checker.Violation) (fo
 		}
 		for _, one := range ch.watchedParts(o, readAt[o]) {
 			isOfScope := scope == "" || one.Key == scope
-			trustsReads := !ch.plan.weak() && !slices.ContainsFunc(causes, func(c cause) bool { return slices.Contains(c.keys, one.Key) })
+			trustsReads := !ch.plan.weak() && !isAboutKey(causes, one.Key)
 			if isOfScope && (trustsReads || !one.OnlyReads) {
 				sources = append(sources, o)
 				operations = append(operations, one)
@@ -92,7 +92,11 @@ func (ch *watchCheck) judgeStreams(scope string, others []checker.Violation) (fo
 	for _, p := range watches.Check(operations, plain, doubts) {
 		found = append(found, ch.wrongEvent(p, streams, sources))
 	}
-	return append(found, ch.overdueViolations(scope, doubts)...)
+	return append(found, ch.overdueViolations(scope, doubts, causes)...)
+}
+
+func isAboutKey(causes []cause, key string) bool {
+	return slices.ContainsFunc(causes, func(c cause) bool { return slices.Contains(c.keys, key) })
 }
 
 // firstReads returns, for each write, when a read of its value has first returned.
@@ -202,6 +206,9 @@ func (ch *watchCheck) wrongEvent(p watches.Problem, streams []*stream, sources [
 	case p.Harm == watches.Unwanted && e.Position == s.From-1:
 		v.Detail += withAdvice("If the server starts at the position of the request, send ${from} in place of ${after}")
 	}
+	if p.MayBeReplaced {
+		v.Detail += withAdvice(`If the server promises only the newest change of each key, set watches = "` + NewestChange + `" under [workload]`)
+	}
 	return v
 }
 
@@ -209,17 +216,23 @@ func (s *stream) name() string {
 	return fmt.Sprintf("the watch %s of %s from %d at %s", s.by.name(), cmp.Or(s.Key, "all keys"), s.From, cmp.Or(s.by.endedAt, s.by.Server))
 }
 
-func (ch *watchCheck) overdueViolations(scope string, doubts watches.Doubts) []checker.Violation {
+func (ch *watchCheck) overdueViolations(scope string, doubts watches.Doubts, causes []cause) []checker.Violation {
 	late := ch.late
 	if late == nil || scope != "" && late.stream.Key != scope {
 		return nil
 	}
 	s, owed := late.stream, ch.owedTo(late.stream)
-	_, newest := ch.newestWrite(s.Key)
-	if owed == nil || doubts.Touch(newest, newest) { // the event can come while the run is closing
+	if owed == nil || doubts.Touch(owed.position, owed.position) { // the event can come while the run is closing
 		return nil
 	}
-	v := contradiction(WrongWatch, fmt.Sprintf("%s lacks the event of %s %s", s.name(), owed.name(), late.when), []*operation{s.by, owed})
+	change := owed.by.name()
+	if owed.by.isRead() {
+		if isAboutKey(causes, owed.by.Key) {
+			return nil
+		}
+		change = "the change that " + change + " has read,"
+	}
+	v := contradiction(WrongWatch, fmt.Sprintf("%s lacks the event of %s %s", s.name(), change, late.when), []*operation{s.by, owed.by})
 	v.Mark, v.Step = "a watch did not catch up", ch.config.Run.Kernel.Steps()
 	if last := cmp.Or(s.end, s.message); last != "" {
 		v.Detail += fmt.Sprintf(". It last got %.200q. If that refuses a compacted position, list it under compacted", last)
@@ -232,7 +245,7 @@ func (ch *watchCheck) addEvidence(c *evidence.Counts) {
 		return
 	}
 	need := func(text string, met uint64) {
-		const help = "give put a position, and check the fields of watch and its key compacted"
+		const help = "give put or get a position, and check the fields of watch and its key compacted"
 		c.AddNeed(evidence.Need{Name: "no-watch-event", Text: text, Help: help, Met: met})
 	}
 	c.Checked.Add("watch event", ch.checked)
