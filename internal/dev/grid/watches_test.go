@@ -67,6 +67,8 @@ func TestRefusalOfTheNewestPosition(t *testing.T) {
 func TestEventsOfTransactions(t *testing.T) {
 	p := promised{workload: "model = 'kv'\npositions = 'store'\noperations = { get = 1, put = 1, delete = 1, watch = 1, txn = 8 }"}
 	p.mustPass(t, "watch event")
+	p.workload += "\nwatches = 'newest-change'"
+	p.mustPass(t, "watch event")
 }
 
 func TestWatchesThatShowNothing(t *testing.T) {
