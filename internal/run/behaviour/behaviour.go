@@ -66,6 +66,7 @@ type Behaviour struct {
 	CleanLines      bool // the keys ready, leads and formed, and the search, see log lines without their colours
 	Rereads         bool // a client whose final reads miss a write waits, and reads again
 	WritesToReread  bool // before that, it makes one write
+	WatchesOweReads bool // if writes have no positions, a watch must catch up with those of reads
 	EndsAtOnce      bool // a run can end after any turn of a process, and not only at a look of the referee
 
 	// The search.
@@ -122,6 +123,7 @@ func Of(k Keys) Behaviour {
 		AIO:             k.Version >= 3,
 		KnowsPackages:   k.Version >= 3,
 		Yields:          k.Version >= 3 && k.Runtime >= 2,
+		WatchesOweReads: k.Version >= 3,
 		SnapshotHooks:   k.Version >= 2,
 		WritePoints:     k.Version >= 2,
 		WritePointsInC:  k.Version >= 3,

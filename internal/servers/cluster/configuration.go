@@ -121,7 +121,7 @@ var laterFields = []string{
 	"Role.Memory", "Table.PrivateKey", "Table.Step", "Table.Operator",
 	"Role.Inspection", "File.LaterPOSIX", "File.Progress", "Role.Formed", "clientKind.formed",
 	"File.Snapshots", "Plan.TTL", "Plan.alwaysExpires",
-	"Plan.isolation", "Role.LeadsTerm", "Role.LeadsWith",
+	"Plan.isolation", "Plan.watchesSkip", "Role.LeadsTerm", "Role.LeadsWith",
 	"Table.Extended", "Request.Extras", "verb.optional", "Plan.positions", "clientKind.positions", "clientKind.scanned",
 }
 

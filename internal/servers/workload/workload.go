@@ -45,9 +45,11 @@ type Config struct {
 	Timeout time.Duration // of an operation
 	Budget  uint64        // steps of the search for a legal order; 0 is recorded.DefaultSteps
 	// Recovery is the time that the last phase may take.
-	Recovery                time.Duration
-	IsSynced                func(server sim.ProcID) bool // whether all bytes on its disk are durable; it may be nil
-	Rereads, WritesToReread bool                         // see behaviour.Behaviour
+	Recovery time.Duration
+	IsSynced func(server sim.ProcID) bool // whether all bytes on its disk are durable; it may be nil
+	// WatchesOweOnlyWrites is the opposite of behaviour.Behaviour.WatchesOweReads.
+	WatchesOweOnlyWrites    bool
+	Rereads, WritesToReread bool // see behaviour.Behaviour
 	// Thinning multiplies the drawn pauses of the clients whose table has no pause; 0 is 1.
 	Thinning int64
 	// Beat is the time between two volleys of these clients. With 0, each has its own pace.
