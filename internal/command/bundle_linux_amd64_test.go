@@ -104,6 +104,7 @@ func (w worker) findsTheSame(line, flagsOfSource string) {
 	w.refuses("bisect --good v1 "+seedFile, "needs the source")
 	older := regexp.MustCompile(`(?m)^behaviour = .*\n`).ReplaceAllString(textOf(seedFile), "")
 	must(0, os.WriteFile(w.work+"/old.seed", []byte(older), 0o644))
+	must(0, os.WriteFile("old.seed", []byte(regexp.MustCompile(`.* = yield .*\n`).ReplaceAllString(textOf("old.seed"), "")), 0o644))
 	w.refuses("replay old.seed", "runtime 1")
 }
 

@@ -54,7 +54,7 @@ func worstFailureIsFirst(t *testing.T) {
 	simrun(t, cli.ExitViolation, sorted+"-run Always|StuckA --format junit", `type="always"`, `type="crash"`)
 	simrun(t, cli.ExitViolation, sorted+"-run Always -json", `"Class":"always"`)
 	simrun(t, cli.ExitViolation, sorted+"-run TimingSelect -count 20 --format json", `"class": "timing"`, `(store_test.go:31)"`)
-	simrun(t, cli.ExitViolation, sorted+"-run RareOrder -count 100", "timing: delays outlast", "== Failures that need only")
+	simrun(t, cli.ExitViolation, sorted+"-run RareOrder --seed 2 -count 100", "timing: delays outlast", "== Failures that need only")
 }
 
 func panicBehindAssertionHasItsFile(t *testing.T) {
@@ -74,7 +74,7 @@ func entriesAreForPeople(t *testing.T) {
 	simrun(t, cli.ExitViolation, sorted+"-count 2 -run TwoMessages|Stream --out two",
 		"TestTwoMessages of mine, in 2 of 2 seeds | store_test.go:200: want 1 got 2 no seed passes",
 		"then: ", "the mock lacks a call two/mine-TEST-failed-1-3.seed", "finding: TEST/failed: TestTwoMessages: t.FailNow()",
-		"closed channel, in mine.deliver (store.go:32)", "2 runs: 2 failed (3 distinct failures)")
+		"closed channel, in mine.deliver (store.go:32)", "2 runs: 2 failed (2 distinct failures)")
 	if !strings.Contains(textOf("two/mine-TEST-failed-1.seed"), "only-test = TestStream") {
 		t.Error("the file of the first failure runs other tests")
 	}

@@ -202,6 +202,7 @@ func TestDebuggerStopsTests(t *testing.T) {
 		defer program.Close()
 		must(program.DWARF())
 	})
+	t.Setenv(keepsOptimizations, "1")
 	if code := runSimrun(strings.Fields("--debug 500ms "+replay), &out, &out); code != cli.ExitViolation || stops != 1 || !strings.Contains(out.String(), "this is the same run") {
 		t.Errorf("exit code %d after %d stops\n%s", code, stops, &out)
 	}

@@ -28,9 +28,10 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 		return
 	}
 	v, _ := k.Result.Primary()
-	text := fmt.Sprintf("FAIL  %s  seed %d: %s\n", p.Package.Name, k.Seed, cmp.Or(v.Test, v.Detail))
+	head := fmt.Sprintf("FAIL  %s  seed %d: ", p.Package.Name, k.Seed)
+	text := head + cmp.Or(v.Test, v.Detail) + "\n"
 	if k.Signature == new(campaign.HangError).Result().Signature { // another run would not end either
-		r.print(w, p, text+"    repeat: "+r.command("replay", k.File)+"\n")
+		r.print(w, p, head+v.Detail+"\n    repeat: "+r.command("replay", k.File)+"\n")
 		return
 	}
 	kept, err := p.Keep(k.Written.Case, k.Identity, strings.TrimSuffix(k.File, ".seed"), r.campaign.Hang)

@@ -269,12 +269,16 @@ func (s *similar) keepViolation(now *Comparison, r *similarRun) {
 	}
 }
 
-// idle returns Comparison.Idle. The delays of one function stand for each other.
+// idle returns Comparison.Idle. The delays of one function stand for each other. A seed yields at every place, so yields say
+// where the bug is only after shrinking has left few.
 func (s *similar) idle(struck []bool) (idle []sim.Disturbance) {
+	const fewYields = 8
+	isYield := func(d sim.Disturbance) bool { return s.delays != nil && s.is(d, sim.ClassFault) && d.Value.For == 0 }
+	hasManyYields := len(s.from.Overrides)-len(slices.DeleteFunc(slices.Clone(s.from.Overrides), isYield)) > fewYields
 	faults, delayed := 0, map[uint64]bool{}
 	for i, d := range s.from.Overrides {
 		delayed[d.Alias] = delayed[d.Alias] || struck[i] && s.delays != nil && d.Alias != 0
-		if s.is(d, sim.ClassFault) {
+		if s.is(d, sim.ClassFault) && !(hasManyYields && isYield(d)) {
 			if faults++; !struck[i] {
 				idle = append(idle, d)
 			}

@@ -55,7 +55,7 @@ func (f *similarFlags) searchOf(cat *scenarios.Catalogue, file *scenarios.SeedFi
 func (f *similarFlags) recheckOf(cat *scenarios.Catalogue, file *scenarios.SeedFile) shrink.Config {
 	c := f.known.SearchOf(cat, file)
 	c.Workers = f.workers
-	if f.limited {
+	if f.limited || f.search == 0 { // --debug sets that 0
 		c.Runs = f.search
 	}
 	return c

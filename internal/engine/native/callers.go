@@ -32,9 +32,8 @@ func (p *Place) Callers() (c Callers) {
 		if c.Package == "" && p.from.inAnyModule(pkg) {
 			c.Package = pkg
 		}
-		hasVersion := p.from.isOfRelease(f)
-		c.InOtherModule = c.InOtherModule || hasVersion && !c.InMainModule
-		c.InMainModule = c.InMainModule || p.from.inAnyModule(pkg) && !hasVersion
+		c.InOtherModule = c.InOtherModule || isOfDependency(f) && !c.InMainModule
+		c.InMainModule = c.InMainModule || p.from.inAnyModule(pkg) && !p.from.isOfRelease(f)
 		c.Panicking = c.Panicking || f.Function == "runtime.gopanic"
 		c.Whole = c.Whole || f.Function == "runtime.goexit"
 	}

@@ -207,6 +207,9 @@ func (ps *places) inAnyModule(pkg string) bool {
 	return isListed || pkg == "main" || pkg == symbols.PackageC
 }
 
+// isOfDependency reports whether a frame is outside the main modules. The go command puts their versions into the names of such files.
+func isOfDependency(f symbols.Frame) bool { return strings.Contains(f.File, "@v") }
+
 // isOfRelease reports whether a frame is in a dependency whose source is not in a local folder.
 func (ps *places) isOfRelease(f symbols.Frame) bool {
 	module, version, hasVersion := strings.Cut(path.Dir(f.File), "@")
@@ -255,7 +258,7 @@ func (ps *places) nameAmong(at frames, isOwn func(pkg string) bool) *Place {
 		own = standard
 	}
 	named := namedFrames(own, at.disk)
-	if at := slices.IndexFunc(own, func(f symbols.Frame) bool { return !ps.isOfRelease(f) }); at >= named && place.Package != "" {
+	if at := slices.IndexFunc(own, func(f symbols.Frame) bool { return !isOfDependency(f) }); at >= named && place.Package != "" {
 		place.Caller = nameOfFrame(own[at])
 	}
 	if own = own[:min(len(own), named)]; len(own) == 0 {

@@ -16,15 +16,14 @@ type Stack struct {
 // Call is a frame outside the standard library.
 type Call struct {
 	symbols.Frame
-	Package     string
-	isOfRelease bool
+	Package string
 }
 
 // IsInTestFile reports whether only tests have the call.
 func (c Call) IsInTestFile() bool { return strings.HasSuffix(c.File, "_test.go") }
 
 // IsInOtherModule reports whether a dependency has the call.
-func (c Call) IsInOtherModule() bool { return c.isOfRelease }
+func (c Call) IsInOtherModule() bool { return isOfDependency(c.Frame) }
 
 // Calls begins with the innermost call. s may be nil.
 func (s *Stack) Calls() (all []Call) {
@@ -36,7 +35,7 @@ func (s *Stack) Calls() (all []Call) {
 	defer ps.mu.Unlock()
 	for _, f := range slices.Concat(ps.symbols.Frames(s.addresses)...) {
 		if pkg := packageOf(f.Function); ps.inAnyModule(pkg) {
-			all = append(all, Call{Frame: f, Package: pkg, isOfRelease: ps.isOfRelease(f)})
+			all = append(all, Call{Frame: f, Package: pkg})
 		}
 	}
 	return all
