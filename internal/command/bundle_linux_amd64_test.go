@@ -102,9 +102,8 @@ func (w worker) findsTheSame(line, flagsOfSource string) {
 	w.run(cli.ExitViolation, "report store", "--bundle .. ")
 	w.refuses("replay --debug n1@1s "+seedFile, "needs the source")
 	w.refuses("bisect --good v1 "+seedFile, "needs the source")
-	older := regexp.MustCompile(`(?m)^behaviour = .*\n`).ReplaceAllString(textOf(seedFile), "")
+	older := regexp.MustCompile(`(?m)^(behaviour = |.* = yield ).*\n`).ReplaceAllString(textOf(seedFile), "")
 	must(0, os.WriteFile(w.work+"/old.seed", []byte(older), 0o644))
-	must(0, os.WriteFile("old.seed", []byte(regexp.MustCompile(`.* = yield .*\n`).ReplaceAllString(textOf("old.seed"), "")), 0o644))
 	w.refuses("replay old.seed", "runtime 1")
 }
 
