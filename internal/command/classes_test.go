@@ -54,7 +54,7 @@ func worstFailureIsFirst(t *testing.T) {
 	simrun(t, cli.ExitViolation, sorted+"-run Always|StuckA --format junit", `type="always"`, `type="crash"`)
 	simrun(t, cli.ExitViolation, sorted+"-run Always -json", `"Class":"always"`)
 	simrun(t, cli.ExitViolation, sorted+"-run TimingSelect -count 20 --format json", `"class": "timing"`, `(store_test.go:31)"`)
-	simrun(t, cli.ExitViolation, sorted+"-run RareOrder --seed 2 -count 100", "timing: delays outlast", "== Failures that need only")
+	simrun(t, cli.ExitViolation, sorted+"-run RareOrder --seed 4 -count 100", "timing: delays outlast", "== Failures that need only")
 }
 
 func panicBehindAssertionHasItsFile(t *testing.T) {
