@@ -26,7 +26,8 @@ type channel struct {
 // hasLostItsReceiver is false for a semaphore, whose sender receives.
 func (ch *channel) hasLostItsReceiver() bool {
 	r := ch.receiver
-	return ch.passedOver != nil || r != nil && r.chosen != stillWaits && r.Goroutine != ch.sent.Goroutine
+	hasGoneOn := r != nil && r.chosen != stillWaits && r.Goroutine != ch.sent.Goroutine
+	return hasGoneOn || ch.passedOver != nil
 }
 
 func (o *order) channelOf(v *visit, address uint64) *channel {

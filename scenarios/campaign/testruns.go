@@ -79,7 +79,13 @@ func (r *testRuns) make(last *lastRun) result {
 		}
 		mayBeAll := len(t.config.Scenarios) == 1 && len(r.begun) == 1 && len(heavy) == 0
 		culprits := r.slowAlone(suspects, heavy, limit)
-		if len(culprits) > 0 && !(mayBeAll && r.leavesNothing(culprits)) {
+		if len(culprits) > 0 && mayBeAll {
+			isAll := r.leavesNothing(culprits) // it makes a run
+			if isAll {
+				culprits = nil
+			}
+		}
+		if len(culprits) > 0 {
 			wasStopped = true
 			heavy = t.addHeavy(r.scenario, culprits)
 			stoppedIn = nil
