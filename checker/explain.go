@@ -21,7 +21,11 @@ func (c *Checker) explain(h *History, ops []int32, budget uint64, rule string) V
 	s.takeOutClusters()
 	s.takeOutReads()
 	culprit := &h.ops[s.culprit]
-	return Violation{Property: Linearizability, Rule: rule, Step: culprit.Return, Detail: s.tell(), Against: s.evidence(), Mark: h.markOfRead(culprit)}
+	v := Violation{Property: Linearizability, Rule: rule, Step: culprit.Return, Detail: s.tell(), Against: s.evidence(), Mark: h.markOfRead(culprit)}
+	if v.Mark != culprit.Kind.String() {
+		v.Parts.Headline = v.Mark
+	}
+	return v
 }
 
 // story is an illegal history of one key that explain is shortening.

@@ -6,9 +6,11 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/run/corename"
+	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/sim"
 )
@@ -19,15 +21,29 @@ const coreComment = "# core:"
 // These are the names of cores without a package.
 const builtinCore, unnamedCore = "built-in", "own"
 
-// core returns the name of the function NewCore, or one of the two other names. It returns "" for another protocol.
+// core returns the name of the function NewCore, or for a closure the type of its cores, or one of the two other names.
+// It returns "" for another protocol.
 func (s *Scenario) core() string {
 	switch {
 	case s.Protocol != nil:
 		return ""
 	case s.NewCore == nil, corename.Of(s.NewCore) == corename.Of(server.NewRaft):
 		return builtinCore
+	case corename.Of(s.NewCore) != "":
+		return corename.Of(s.NewCore)
 	}
-	return cmp.Or(corename.Of(s.NewCore), unnamedCore)
+	return cmp.Or(s.typeOfCore(), unnamedCore)
+}
+
+// typeOfCore makes a core, and returns the name of its type. If that fails, it returns "", and the runs report the failure.
+func (s *Scenario) typeOfCore() string {
+	defer func() { _ = recover() }()
+	cfg := raft.Config{ID: 1, ElectionTimeout: time.Second, HeartbeatInterval: time.Second / 10}
+	core, err := s.NewCore(cfg.WithDefaults(), 0, raft.InitialState{ConfState: raft.ConfState{Voters: []uint64{1, 2, 3}}, Incarnation: 1})
+	if err != nil {
+		return ""
+	}
+	return corename.OfType(core)
 }
 
 // Tested returns the subject and the promises of a scenario, for replays and stores. identity is that of a finding, or "".
@@ -52,7 +68,7 @@ func (p *fileParser) checkCore(s *Scenario, f *SeedFile) error {
 			continue
 		}
 		f.Core = strings.TrimSpace(name)
-		if mayBeSameCore(f.Core, s.core()) {
+		if s.mayHaveCore(f.Core) {
 			continue
 		}
 		command := "simrun"
@@ -73,8 +89,8 @@ func namesOf(core string) []string {
 	return strings.Fields(core)
 }
 
-func mayBeSameCore(recorded, now string) bool {
-	return slices.Contains(namesOf(now), recorded) || now == unnamedCore && recorded != builtinCore
+func (s *Scenario) mayHaveCore(recorded string) bool {
+	return slices.Contains(namesOf(s.core()), recorded) || s.NewCore != nil && recorded == s.typeOfCore()
 }
 
 func coreWords(core string) string {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strings"
 
-	"raftsim/internal/run/corename"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -18,11 +17,8 @@ func DoubtOfCore(cat *scenarios.Catalogue, f *scenarios.SeedFile) (doubt string,
 	if err != nil || s.Protocol != nil {
 		return "", false
 	}
-	if f.Core != "" {
-		if f.Expect.Verdict == scenarios.Violation && !isNamedCore(s, f) {
-			doubt = "Check that this program has the core that failed. raftsim can compare cores only if NewCore is a named function, and not a closure."
-		}
-		return doubt, false
+	if f.Core != "" && f.Core != "own" { // the reader has compared it
+		return "", false
 	}
 	_, writer, _ := strings.Cut(f.Human, "\n"+writtenBy)
 	writer, _, _ = strings.Cut(writer, "\n")
@@ -36,10 +32,5 @@ func DoubtOfCore(cat *scenarios.Catalogue, f *scenarios.SeedFile) (doubt string,
 	case isBuiltin && f.Command() == "simrun":
 		return "", false
 	}
-	return "This older file does not name its Raft core, so check that this program has the core that failed.", false
-}
-
-// isNamedCore is for a file that the reader has accepted.
-func isNamedCore(s *scenarios.Scenario, f *scenarios.SeedFile) bool {
-	return f.Core == "built-in" || f.Core == corename.Of(s.NewCore)
+	return "This file does not name its Raft core, so check that this program has the core that failed.", false
 }

@@ -18,8 +18,8 @@ func (e *Explanation) headline(p *page) string {
 	}
 	if at := slices.IndexFunc(e.Operations, func(o Operation) bool { return o.Wrong }); at >= 0 && e.Why != "" {
 		v.Detail = fmt.Sprintf("%s, %s, has a wrong response", e.Operations[at].Name, p.short(e.Operations[at].What, Width))
-		if e.real && strings.Contains(v.Mark, " ") { // a single word only names the operation
-			v.Detail += ": " + v.Mark
+		if e.real && v.Parts.Headline != "" {
+			v.Detail += ": " + v.Parts.Headline
 		}
 	}
 	if line := e.lineOfLoop(); line != nil {

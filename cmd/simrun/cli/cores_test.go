@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"os"
 	"strings"
 	"testing"
@@ -35,13 +36,36 @@ func TestAFileOfAnotherCoreShowsNoFix(t *testing.T) {
 	says(t, own, ExitPass, "passes now", "replay --search 0 new.seed")
 	says(t, own, ExitUsage, "the Raft core example.org/raft", "replay other.seed")
 	says(t, own, ExitUsage, "cli.newOther", "replay sibling.seed")
-	says(t, own, ExitPass, "Check that this program has the core", "replay --search 0 closure.seed")
+	says(t, own, ExitPass, "check that this program has the core", "replay --search 0 closure.seed")
 	says(t, builtin, ExitUsage, "use ./mine,", "replay new.seed")
 	says(t, builtin, ExitUsage, "use ./mine,", "explain new.seed")
 
 	says(t, own, ExitPass, "does not name its Raft core", "replay --search 0 old.seed")
 	says(t, builtin, ExitInconclusive, "use ./mine,", "replay --search 0 old.seed")
 	says(t, builtin, ExitInconclusive, "use ./mine,", "explain old.seed")
+}
+
+func TestClosuresOfOtherCoresShowNoFix(t *testing.T) {
+	t.Chdir(t.TempDir())
+	type first struct{ server.Core }
+	type second struct{ server.Core }
+	catalogue := func(isFirst bool) *scenarios.Catalogue {
+		cat, _ := scenarios.NewCatalogue(scenarios.Basic(func(cfg raft.Config, now int64, initial raft.InitialState) (server.Core, error) {
+			core, err := server.NewRaft(cfg, now, initial)
+			if isFirst {
+				return first{core}, err
+			}
+			return &second{core}, err
+		})...)
+		return cat
+	}
+	c, _ := catalogue(true).Case("calm", 1)
+	text, err := catalogue(true).FormatSeedFile(&scenarios.SeedFile{Case: c, Expect: scenarios.Expect{Verdict: scenarios.Violation, Signature: "ES/two-leaders-in-term"}})
+	if err := cmp.Or(err, os.WriteFile("a.seed", text, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	says(t, catalogue(true), ExitPass, "passes now", "replay --search 0 a.seed")
+	says(t, catalogue(false), ExitUsage, "cli.first", "replay a.seed")
 }
 
 func TestTheNextCommandKeepsValuesThatLookLikeFlags(t *testing.T) {

@@ -6,9 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"runtime"
-	"slices"
 	"strings"
 	"time"
 
@@ -31,12 +29,6 @@ func (a *app) readSeedFile(path string) (*scenarios.SeedFile, error) {
 
 func isAsRecorded(r *campaign.Replayed) bool { return r.SameDigest || r.Outcome == campaign.Reproduced }
 
-// These find the words before replay in the command at the top of a seed file, and the variables and flags among them.
-var (
-	callInFile = regexp.MustCompile(`(?s)reproduce: (.*?) replay `)
-	setting    = regexp.MustCompile(`--[\w-]+|\b[A-Z_]\w*=`)
-)
-
 // noteOtherBuild is for a file whose run differs from the recorded one. It says so if another build has written the file.
 func (a *app) noteOtherBuild(path string, file *scenarios.SeedFile) {
 	if other := a.otherArchitecture(file); other != "" {
@@ -50,11 +42,7 @@ func (a *app) noteOtherBuild(path string, file *scenarios.SeedFile) {
 	if !a.cat.OtherBuild(file) {
 		return
 	}
-	note := "the file is from another build of the program, so the run can differ."
-	isSetting := func(word string) bool { return word != "--cluster" && word != "--program" }
-	if call := callInFile.FindStringSubmatch(file.Human); call != nil && slices.ContainsFunc(setting.FindAllString(call[1], -1), isSetting) {
-		note += " Other settings count as another build. The commands at the top of the file have its settings."
-	}
+	const note = "the file is from another build of the program, so the run can differ. Settings other than those at the top of the file count too."
 	wrap(a.err, a.name+": ", "  ", path+": "+note)
 }
 

@@ -147,8 +147,6 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 		all = append(all, fmt.Sprintf("The finding is also absent from %s with longer and shorter times.", counted(fresh, "run")))
 	}
 	switch needed := s.Needed(); {
-	case r.Outcome == campaign.PassesNow && s.HasUnknownPromises():
-		all = append(all, "This older file does not record its promises. If you have changed how cluster.toml reads responses, check that this has not hidden the finding.")
 	case r.Outcome == campaign.PassesNow:
 	case len(s.Weaker) > 0:
 		all = append(all, weakerText(s))

@@ -15,12 +15,28 @@ func Of[F any](function F) string {
 	name = strings.ReplaceAll(name, "[...]", "") // of a generic function
 	folderEnd := strings.LastIndexByte(name, '/') + 1
 	base, rest, _ := strings.Cut(name[folderEnd:], ".")
-	path := strings.ReplaceAll(name[:folderEnd]+base, "%2e", ".")
+	if strings.Contains(rest, ".") {
+		return ""
+	}
+	return qualified(strings.ReplaceAll(name[:folderEnd]+base, "%2e", "."), rest)
+}
+
+// OfType returns the name of the type of a value, or of what it points to, in the form of Of. It returns "" for a type without a name.
+func OfType[T any](value T) string {
+	t := reflect.TypeOf(value)
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	name, _, _ := strings.Cut(t.Name(), "[")
+	return qualified(t.PkgPath(), name)
+}
+
+func qualified(path, name string) string {
 	if info, ok := debug.ReadBuildInfo(); ok && path == "main" {
 		path = info.Path
 	}
-	if strings.Contains(rest, ".") || path == "main" || path == "command-line-arguments" {
+	if name == "" || path == "main" || path == "command-line-arguments" {
 		return ""
 	}
-	return strings.TrimSuffix(path, "_test") + "." + rest
+	return strings.TrimSuffix(path, "_test") + "." + name
 }

@@ -2,6 +2,7 @@ package recordfile
 
 import (
 	"regexp"
+	"strings"
 
 	"raftsim/checker"
 )
@@ -12,6 +13,10 @@ var (
 	olderRemark     = regexp.MustCompile(` \(this case (?:does not )?needs? the disk model .*\)$`)
 )
 
-func olderParts(detail string) checker.Parts {
-	return checker.Parts{Operations: olderOperations.FindString(detail), OnCase: olderRemark.FindString(detail)}
+func olderParts(v *checker.Violation) checker.Parts {
+	p := checker.Parts{Operations: olderOperations.FindString(v.Detail), OnCase: olderRemark.FindString(v.Detail)}
+	if v.Rule == "not-linearizable" && strings.Contains(v.Mark, " ") { // a single word only names the operation
+		p.Headline = v.Mark
+	}
+	return p
 }

@@ -187,6 +187,7 @@ func addRole(r *clusterfile.Role, t *evidence.Tested) {
 
 // addRequests adds how a client reads the responses.
 func addRequests(r *clusterfile.Role, t *evidence.Tested) {
+	t.NoteLoose(workload.RulesOfResponses(), "the keys that say what a response means", true)
 	for name, request := range r.Requests.Operations {
 		addRequest(name, request, t)
 	}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -105,7 +104,7 @@ func (r Request) result(a answer, means Meaning) (result any, advice string) {
 	switch {
 	case r.Result == Nothing, r.Result == Removal:
 		if r.Field != "" && means == Success && !holds {
-			advice = fmt.Sprintf("The JSON field %s is false or missing. Correct the key json, or add %s if it means that the request had no effect", r.Field, a.asRule(NoEffect, a.text))
+			advice = fmt.Sprintf("The JSON field %s is false or missing. Correct the key json, or add %s if it means that the request has failed"+mayFollowWrite, r.Field, a.asRule(Failure, a.text))
 		}
 		return nil, advice
 	case means == Refused:
@@ -209,48 +208,4 @@ func valuesAt(document, path string) (texts []string, found bool) {
 		texts = append(texts, text)
 	}
 	return texts, true
-}
-
-var (
-	saysNotLeader = regexp.MustCompile(`(?i)\b(not?\W?(the |a |known )?|wrong\W?)(leader|master|primary)\b|\bleader (is )?(not found|unknown)`)
-	saysCluster   = regexp.MustCompile(`(?i)\b(node|server|member|peer|cluster|shard|leader)\b`)
-	saysMissing   = regexp.MustCompile(`(?i)not\W?(found|exists?)|no such \w+|no\W?key`)
-)
-
-// advice names the key that would cover an answer without a meaning.
-func (r Request) advice(a answer) string {
-	means, words, part := NoEffect, "the request had no effect", ""
-	leader, missing := saysNotLeader.FindString(a.text), saysMissing.FindString(a.text)
-	if saysCluster.MatchString(a.text) {
-		missing = ""
-	}
-	switch {
-	case strings.Contains(a.text, "HTTP request to an HTTPS server"):
-		return "The server wants TLS: write https in place of http"
-	case a.notOK:
-		return "An enum of this response is not OK. List its value under the key for its meaning, such as error"
-	case leader != "":
-		means, words, part = Redirect, "another server must be asked", leader
-	case r.Result == Nothing && a.status == http.StatusNotFound, a.status == http.StatusMethodNotAllowed:
-		return "No rule covers this answer. The method or the path of the request is probably wrong"
-	case r.Result != Nothing && (missing != "" || a.status == http.StatusNotFound || a.code() == "NotFound"):
-		means, words, part = Missing, "the key has no value", missing
-	case !a.failed:
-		means, words = Success, "the operation took effect"
-	case r.Result == Truth && (a.status == http.StatusConflict || a.status == http.StatusPreconditionFailed):
-		means, words = Refused, "the operation was refused"
-	case a.status == http.StatusInternalServerError: // it covers all kinds of errors
-		part = strings.TrimSpace(a.text)
-	}
-	return fmt.Sprintf("No rule covers this answer. If it always means that %s, add %s to [[client]]", words, a.asRule(means, part))
-}
-
-// asRule returns a line of cluster.toml that covers an answer. part may be "".
-func (a answer) asRule(means Meaning, part string) string {
-	if part == "" && a.code() != "" {
-		return fmt.Sprintf("%s = [%q]", means, a.code())
-	} else if part == "" && a.status != 0 {
-		return fmt.Sprintf("%s = [%d]", means, a.status)
-	}
-	return fmt.Sprintf("%s = [%.40q]", means, cmp.Or(part, a.text))
 }

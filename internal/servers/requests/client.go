@@ -61,7 +61,7 @@ func (c *client) carryOut(op operation, deadline time.Time) report {
 		first.Server = asked[c.setupFails%len(asked)].Name
 		if r := c.ask(c.Setup[c.setUp], first, deadline); r.Is != answered {
 			c.setupFails++
-			if r.Advice != "" {
+			if r.Advice != "" && !r.last.asksForLogin() {
 				r.Advice = "Each client sends the setup. If this answer means that it is done, list it under ok in that request, beside the status of a success"
 			}
 			return report{Is: failed, Text: "setup: " + r.Text, Server: r.Server, Advice: r.Advice, OwnError: r.OwnError}

@@ -146,7 +146,7 @@ func TestAnswersOfHTTP(t *testing.T) {
 		{Request{Result: Nothing}, "204 ", `null from n1`},
 		{Request{Result: Nothing, Rules: rules(Missing, 404)}, "404 page", "unknown at n1: n1 answers 404 page. No rule covers this answer. The method or the path"},
 		{Request{Result: Removal, Rules: rules(Missing, 404)}, "404 gone", `null from n1`},
-		{Request{Result: Nothing}, "500 leadership lost", "unknown at n1: n1 answers 500 leadership lost. No rule covers this answer. If it always means that the request had no effect, add no_effect = [\"leadership lost\"]"},
+		{Request{Result: Nothing}, "500 leadership lost", "unknown at n1: n1 answers 500 leadership lost. No rule covers this answer. If it always means that the request has failed, add error = [\"leadership lost\"]"},
 		{Request{Result: Nothing}, "500 node is not the leader", `add redirect = ["not the leader"] to`},
 		{Request{Result: Nothing, Rules: rules(NoEffect, 503)}, "503 busy", "failed at n1: n1 answers 503 busy."},
 		{Request{Result: Nothing, Rules: append(rules(NoEffect, 503), rules(Failure, "lost")...)}, "503 lost", "unknown at n1"},

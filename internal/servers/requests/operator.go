@@ -249,7 +249,7 @@ func (c *client) remove(r *replacement, op operation, through Server, deadline t
 		id, found := c.find(op, r.server, through, deadline)
 		isGone = found.Is == answered && id == ""
 	}
-	if end.Advice != "" {
+	if end.Advice != "" && !end.last.asksForLogin() {
 		end.Advice = "No rule covers this answer. If it means that the cluster keeps this member, list it under refused for remove; if the member is gone, under missing"
 	}
 	switch {

@@ -3,12 +3,11 @@ package workload
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"raftsim/internal/run/kind"
+	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -180,34 +179,17 @@ func (c *client) failuresText() string {
 	return fmt.Sprintf("c%d got only errors (%d); the last one was %.200q%s", c.id, c.failures, c.lastError, withAdvice(c.lastAdvice))
 }
 
-// refusedLogin matches the error for an answer of HTTP, gRPC or Redis that asks for credentials.
-var refusedLogin = regexp.MustCompile(`^(setup: )?\S+ answers (401|403|Unauthenticated|PermissionDenied|NOAUTH|WRONGPASS|NOPERM)\b`)
-
-// forbidden has the rules for those of these answers with which a replica may refuse a request.
+// forbidden has the rules for the responses that ask for credentials, but with which a replica may also refuse a request.
 var forbidden = map[string]string{"403": "403", "PermissionDenied": `"PermissionDenied"`}
 
-// refusedEarly matches the error for an answer of HTTP, gRPC or Redis that servers send before they write.
-// Any other one can follow a write: etcd answers 503 or Unavailable after a timeout.
-var refusedEarly = regexp.MustCompile(`^\S+ answers (40[0-79]|4[1-5]\d|InvalidArgument|FailedPrecondition|NotFound|AlreadyExists|Unimplemented|LOADING|READONLY|BUSY|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|WRONGTYPE)\b`)
-
-var errorForNoEffect = strings.NewReplacer("add no_effect = ", "add error = ", "the request had no effect", "the request has failed")
-
-// adviceOf returns the advice for an error. These rules are not in the client's program, because an edit there can move stored cases.
-// Runs depend on whether an error has advice, but not on its words.
+// adviceOf returns the advice for an error. It knows the responses to all clients, which the client's program does not.
 func (run *runState) adviceOf(o *operation, m *message) string {
-	login := refusedLogin.FindStringSubmatch(m.Text)
 	answeredElsewhere := func(other *operation) bool {
 		return other.outcome == answered && other.verb == o.verb && other.endedAt != o.endedAt
 	}
-	switch {
-	case m.Advice == "", strings.Contains(m.Advice, "redirect = "):
-	case login != nil && login[1] == "" && forbidden[login[2]] != "" && slices.ContainsFunc(run.history, answeredElsewhere):
-		return fmt.Sprintf("Another server has answered %s. If this answer always means that another server must be asked, add redirect = [%s] to [[client]]", o.Name, forbidden[login[2]])
-	case login != nil:
-		return "The server does not let this client in. Give [[client]] the credentials: with the key headers, or as a request of the key setup"
-	case strings.Contains(m.Advice, "add no_effect = ") && !refusedEarly.MatchString(m.Text):
-		return errorForNoEffect.Replace(m.Advice) + ". Such an answer can follow a write, so the outcome stays unknown. " +
-			"But if followers give it, and have written nothing, list it under redirect"
+	rule := forbidden[requests.CodeOf(m.Response)]
+	if rule != "" && m.Advice == requests.AdviceOnLogin && slices.ContainsFunc(run.history, answeredElsewhere) {
+		return fmt.Sprintf("Another server has answered %s. If this answer always means that another server must be asked, add redirect = [%s] to [[client]]", o.Name, rule)
 	}
 	return m.Advice
 }

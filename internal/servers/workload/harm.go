@@ -224,7 +224,7 @@ func (k *keyHistory) returns(write, o *operation) bool { return k.lastShown[writ
 // renamed gives a violation a mark. Its identity until then is the one that earlier versions have printed.
 func renamed(v checker.Violation, mark string) checker.Violation {
 	v.Former = v.Identity()
-	v.Mark = mark
+	v.Mark, v.Parts.Headline = mark, mark
 	return v
 }
 

@@ -166,6 +166,9 @@ func (ch *ownCheck) reject(name, text string, calls []int64) {
 	if v.Mark = cmp.Or(promise, v.Mark); len(named) == 0 || named[0].outcome != answered {
 		v.Step, v.At = ch.config.Run.Kernel.Steps(), int64(ch.now())
 	}
+	if promise != "" {
+		v.Parts.Headline = fmt.Sprintf("%s is broken: %.500s", promise, text)
+	}
 	if !isPlain(name) {
 		v.Former, v.Mark = v.Identity(), "the promise "+logs.Shortened(name)
 	}

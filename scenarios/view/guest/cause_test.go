@@ -84,10 +84,10 @@ func TestSectionsHaveTheTextOfExplain(t *testing.T) {
 
 func TestHarm(t *testing.T) {
 	for want, v := range map[string]checker.Violation{
-		"a write was lost after a restart": {Rule: "not-linearizable", Mark: "a write was lost after a restart"},
+		"a write was lost after a restart": {Rule: "not-linearizable", Parts: checker.Parts{Headline: "a write was lost after a restart"}},
 		"a write was lost":                 {Rule: "write-lost", Mark: "after a restart"},
 		"a client got a wrong response":    {Rule: "not-linearizable", Mark: "get"},
-		"the sum is 99":                    {Rule: "own-judge", Mark: "the promise sum", Detail: "it says that the sum is 99"},
+		"the sum is 99":                    {Rule: "own-judge", Mark: "the promise sum", Parts: checker.Parts{Headline: "the sum is 99"}},
 	} {
 		got := guest.BrokenBy(new(record.Record), &record.Finding{Violation: v, Promise: "A definition."})
 		if got.Harm != want {

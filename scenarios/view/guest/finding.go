@@ -47,13 +47,10 @@ func harmOf(v *checker.Violation, proc string) string {
 	switch {
 	case v.Rule == "write-lost":
 		return "a write was lost"
-	case v.Rule == "not-linearizable" && strings.Contains(v.Mark, " "): // a single word only names the operation
-		return v.Mark
 	case v.Rule == "not-linearizable":
-		return "a client got a wrong response"
+		return cmp.Or(v.Parts.Headline, "a client got a wrong response")
 	case v.Rule == "own-judge":
-		_, said, _ := strings.Cut(detail, " says that ")
-		return cmp.Or(said, detail)
+		return cmp.Or(v.Parts.Headline, detail)
 	case v.Node == 0 || proc == "" || strings.HasPrefix(detail, proc+" "):
 		return detail
 	case v.Property == checker.Crash:
