@@ -107,7 +107,7 @@ func (s *system) unlisted() (names []string) {
 	return slices.DeleteFunc(names, func(name string) bool { return listed[name] })
 }
 
-// writeDefects writes the table of an example's README, and the other failing runs of the campaigns on its release.
+// writeDefects writes the table of an example's README, and the number of other violations in the campaigns on its release.
 func (s *system) writeDefects(page *bytes.Buffer, all results) error {
 	sum := all.survey(s)
 	others := maps.Clone(sum.Failing)
@@ -133,16 +133,12 @@ func (s *system) writeDefects(page *bytes.Buffer, all results) error {
 	if sum.Inconclusive > 0 {
 		fmt.Fprintf(page, " Inconclusive runs: %d.", sum.Inconclusive)
 	}
-	var counts []string
-	for _, name := range byCount(others) {
-		text := name
-		if rest, ok := strings.CutPrefix(name, like); ok && !slices.ContainsFunc(s.labels(), func(l label) bool { return l.name == name }) {
-			text = unsure + rest
-		}
-		counts = append(counts, fmt.Sprint("`", strings.ReplaceAll(text, "`", "'"), "` ", others[name]))
+	total := 0
+	for _, runs := range others {
+		total += runs
 	}
-	fmt.Fprintf(page, " The counts are of the last %d. A run can be in several counts.\n", sum.Counted)
-	fmt.Fprintf(page, "Other failing runs: %s.\n", cmp.Or(strings.Join(counts, ", "), "none"))
+	fmt.Fprintf(page, " The table counts the last %d runs, and one run can show several findings.\n", sum.Counted)
+	fmt.Fprintf(page, "Violations in these runs that match no row of the table: %d.\n", total)
 	return nil
 }
 

@@ -69,14 +69,14 @@ func TestFromCampaignsToThePage(t *testing.T) {
 
 	// New signs label the runs that a store has kept, as they label new runs.
 	for _, c := range []struct{ sign, label, row, others string }{
-		{"life=1", "like bugs.toml", "[lost](bugs.toml) | defect | no | 1 |", "runs: none."},
-		{"life=99", "LIN/own-judge", "[lost](bugs.toml) | defect | no | 0 |", "runs: `LIN/own-judge"},
+		{"life=1", "like bugs.toml", "[lost](bugs.toml) | defect | no | 1 |", "no row of the table: 0."},
+		{"life=99", "LIN/own-judge", "[lost](bugs.toml) | defect | no | 0 |", "no row of the table: 1."},
 	} {
 		write("examples/log/bugs.toml", bugs+listedDefect+"[[defect.sign]]\nrule = 'LIN/own-judge'\nrecord = ['"+c.sign+"']\n")
 		command(t, 0, "search --budget 1ns --store "+c.sign, "1 x "+c.label, "seeds 1000000000")
 		command(t, 0, "status -v --store life=1", "1 x "+c.label)
 		page(" --store life=1")
-		pageHas(t, "examples/log/README.md", "of the last 1.", c.row, c.others)
+		pageHas(t, "examples/log/README.md", "counts the last 1 runs", c.row, c.others)
 	}
 	write("examples/log/bugs.toml", strings.Replace(bugs, "record =", "absent =", 1))
 

@@ -187,7 +187,7 @@ func TestPageSaysWhatResultsLack(t *testing.T) {
 	write("examples/results.json", results)
 	command(t, 0, "table")
 	pageHas(t, "page.md", "not reached in 20 s, cut short, 8 of 9 runs without a result")
-	pageHas(t, "examples/log/README.md", "on v1.0.0 and v1.0.1 have", "Other failing runs: `"+unsure+"gone.md` 2")
+	pageHas(t, "examples/log/README.md", "on v1.0.0 and v1.0.1 have", "no row of the table: 2.")
 	write("examples/results.json", strings.Replace(results, `"first_seed":2`, `"first_seed":1`, 1))
 	command(t, 2, "table", "both begin with the seed 1")
 }
