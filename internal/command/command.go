@@ -75,8 +75,8 @@ func newSource(wasm *WebAssembly) *source {
 
 const serversHelp = `
 
-Real servers are your own Go programs. They run unmodified on a simulated Linux (amd64 or arm64). To begin, run init cluster. It writes a cluster.toml, and
---cluster makes a command test its servers. Their seed files need no flag.`
+Real servers are your own programs. They run unmodified on a simulated Linux: Go programs on amd64 or arm64, and programs with cgo or in other
+languages on amd64. To begin, run init cluster. It writes a cluster.toml, and --cluster makes a command test its servers. Their seed files need no flag.`
 
 const wasmHelp = `
 

@@ -62,7 +62,7 @@ number, unless --force is given.
 	flags.StringVar(&f.rule, "rule", "", "the broken `RULE` to keep, like LC/missing-commitment (default: the signature of the run)")
 	flags.StringVar(&f.fewest, "fewest", fewestDisturbances, "`WHAT` to minimise: disturbances (faults), or deliveries (the messages that arrive before the violation)")
 	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs; 0 for one per core")
-	flags.Uint64Var(&f.runs, "runs", 0, "try at most this many cases, one at a time; for real servers and Go tests, which need 10, all runs count except those of --passing; 0 for no limit")
+	flags.Uint64Var(&f.runs, "runs", 0, "stop after `N` runs, made one at a time (0 for no limit); for real servers and Go tests, an N below 10 counts as 10; the runs of --passing are extra")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up if the run of FILE takes longer (exit code 70); 0 for no limit")
 	flags.BoolVar(&f.force, "force", false, "replace a file with other content")
 	addPassingFlag(cmd, &f.passing)
