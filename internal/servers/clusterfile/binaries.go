@@ -15,8 +15,8 @@ var (
 		example: `"/usr/sbin/ovsdb-server"`,
 	})
 	keyInclude = declare(binaryKeys, "include", aList(), about{
-		doc: "Further files and folders of this machine for `binary`, read-only. Relative ones appear in `/app`. " +
-			"Without the key, an upgrade or a step has those of its server.",
+		doc: "Files and folders of your machine that `binary` needs. The program can read them, but not change them. Relative paths " +
+			"appear below `/app`. An upgrade or a step without this key uses the list of its server.",
 		example: `["/usr/share/openvswitch"]`,
 	})
 	keyImage = declare(binaryKeys, "image", aTrimmedText(), about{

@@ -12,12 +12,13 @@ import (
 
 var (
 	keyServerCount = declare(serverKeys, "count", aCountOrList(maxServers), about{
-		doc: "The number of servers. The limit is for all kinds together. One table may have a list: the scenario " +
-			"`mixed` chooses from it, and `calm` takes the first number. `--set cluster.nodes=5` chooses one.",
+		doc: "The number of servers of this kind. All kinds together can have at most 31. One table may give a list of numbers: each " +
+			"seed of the scenario `mixed` then chooses one of them, and `calm` takes the first. To choose the number yourself, give " +
+			"`--set cluster.nodes=5`.",
 		example: "[3, 3, 1, 5]", otherwise: "1",
 	})
 	keyClientCount = declare(clientKeys, "count", aCount(maxClients), about{
-		doc:     "The number of clients. The limit is for all kinds together.",
+		doc:     "The number of clients of this kind. All kinds together can have at most 30.",
 		example: "3", otherwise: "1",
 	})
 )

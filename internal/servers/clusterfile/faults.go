@@ -17,34 +17,37 @@ var (
 	faultKeys = new(keySet)
 
 	keyFaultTimeout = declare(faultKeys, "timeout", aDuration(time.Millisecond, 5*time.Minute).or(time.Second), about{
-		doc:     "Scales the lengths of faults. Take your election timeout.",
+		doc: "The unit for the lengths of faults: a partition, for example, lasts up to ten times as long. Set it to the election " +
+			"timeout of your servers.",
 		example: `"500ms"`,
 	})
 	keyWindow = declare(faultKeys, "window", aDuration(time.Millisecond, 10*time.Hour), about{
-		doc: "raftsim injects faults for this long, once the cluster has formed. Some seeds take two or three windows. " +
-			"Raise it for longer runs.",
+		doc: "raftsim injects faults for this long, once the cluster has formed. Some seeds inject faults for two or three times as " +
+			"long. Raise it for longer runs.",
 		example: `"20s"`, otherwise: timeouts(windowTimeouts),
 	})
 	keyRecovery = declare(faultKeys, "recovery", aDuration(leastRecovery, 10_000*time.Second), about{
-		doc: "Clients must get responses within this time after the faults. It must also hold a whole start of a " +
-			"server: for a start of 45 s, take 2m.",
+		doc: "Clients must get responses within this time after the faults. It must also be long enough for a server to start: if a " +
+			"start takes 45 s, set it to 2m.",
 		example: `"1m"`, otherwise: timeouts(recoveryTimeouts) + ", at least " + leastRecovery.String(),
 	})
 	keyProgress = declare(faultKeys, "progress", aDuration(time.Millisecond, time.Hour), about{
-		doc: "Clients must get responses within this time during the faults. It must be at least `timeout`. `window` " +
-			"must hold it and three timeouts of an operation.",
+		doc: "During the faults, clients must get a response within this time whenever a majority of the servers works and is " +
+			"connected. It must be at least `faults.timeout`. `window` must be at least this time plus three times " +
+			"`workload.timeout`.",
 		example: `"5s"`, otherwise: "not checked",
 	})
 	keyWork = declare(faultKeys, "work", aDuration(time.Millisecond, 10*time.Hour).or(time.Second), about{
-		doc:     "The virtual time that all programs may work between two responses.",
+		doc: "Detects busy loops. A run fails if all programs together work for more than this virtual time while no client gets a " +
+			"response. Waiting does not count as work.",
 		example: `"3s"`,
 	})
 	keySurvives = declare(faultKeys, "survives", aListOfFaults(), about{
-		doc:     "The permitted faults.",
+		doc:     "The faults that your servers must survive. raftsim injects only these.",
 		example: `["kill", "partition"]`, otherwise: "all faults",
 	})
 	keyExceptFaults = declare(faultKeys, "except", aListOfFaults(), about{
-		doc:     "Faults to leave out.",
+		doc:     "Faults that raftsim must not inject.",
 		example: `["rot"]`,
 	})
 )

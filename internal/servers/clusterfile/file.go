@@ -83,8 +83,8 @@ var (
 		example: "1",
 	})
 	keyDate = declare(fileKeys, "date", aDay(1971, 2199).or("2027-01-01"), about{
-		doc: "The day on which each run begins, within a millisecond after 00:00 UTC. The seed chooses the " +
-			"nanoseconds. Your certificates must be valid then.",
+		doc: "The day on which each run begins. The clock starts within a millisecond after 00:00 UTC. Your certificates must be " +
+			"valid on that day.",
 		example: "2030-06-01",
 	})
 	keyServers = declare(fileKeys, "server", tablesOf(serverForm), about{
@@ -94,7 +94,8 @@ var (
 		doc: "Required. One `[[client]]` for each kind of client.",
 	})
 	keySettings = declare(fileKeys, "settings", namedTables(settingForm), about{
-		doc: "Values that each seed chooses, for `${setting NAME}`. All processes of a run get the same value.",
+		doc: "Options of your programs that vary from run to run. The seed chooses a value for each, and the placeholder `${setting " +
+			"NAME}` inserts it. All processes of a run get the same value.",
 	})
 	keyWorkload = declare(fileKeys, "workload", aTable(formOf("workload", workloadKeys)), about{
 		doc: "The operations of the clients, and the model that checks the responses.",
@@ -106,7 +107,7 @@ var (
 		doc: "The file system of the servers.",
 	})
 	keySnapshots = declare(fileKeys, "snapshots", aTable(formOf("snapshots", snapshotKeys)), about{
-		doc: "How runs reach snapshots, compaction and slow timers.",
+		doc: "Controls the bulk writes and time jumps that make servers take snapshots, compact their logs and fire slow timers.",
 	})
 	keySteps = declare(fileKeys, "step", tablesOf(requestStepForm, commandStepForm), about{
 		doc: "One `[[step]]` for each request or command that sets the cluster up.",
@@ -203,8 +204,8 @@ var (
 	diskKeys = new(keySet)
 
 	keyDiskModel = declare(diskKeys, "model", aWord(DiskModels()...).or("posix"), about{
-		doc: "What a power loss may take. `posix` takes more than `ext4`. With `ext4-then-posix`, each run begins with " +
-			"`ext4`, and one `mixed` run in four changes to `posix` once a server serves.",
+		doc: "Decides which unsynced changes a power loss can undo. `posix` can undo more of them than `ext4`. With " +
+			"`ext4-then-posix`, each run begins with `ext4`, and one `mixed` run in four changes to `posix` once a server serves.",
 		example: `"ext4"`,
 	})
 )

@@ -32,12 +32,12 @@ var (
 	formedRequestForm = requestFormWith("formed-request", formedEachKeys)
 
 	keyFormedLine = declare(logKeys, KeyFormed, aTable(formOf("formed-line", formedLineKeys)), about{
-		doc:     "A log line that the faults wait for.",
+		doc:     "raftsim injects faults only after this log line shows that the cluster has formed.",
 		example: `{ log = "joined", each = true }`,
 	})
 	keyFormedLog = declare(formedLineKeys, "log", aText(), about{
-		doc: "Required. The faults wait until any server has logged this text. With placeholders, they wait for the " +
-			"text of each server of the table.",
+		doc: "Required. The faults wait until any server has logged this text. If the text has placeholders, raftsim expands it once " +
+			"for each server of the table, and waits for all these texts.",
 		example: `"${except n1 promoted ${name}}"`,
 	})
 	keyEachLogs = declare(formedLineKeys, "each", aFlag().or(false), about{
@@ -45,8 +45,8 @@ var (
 		example: "true",
 	})
 	keyFormedAnswer = declare(clientKeys, KeyFormed, aTableOf(formedAnswerForm, formedRequestForm), about{
-		doc: "A response that the faults wait for. It has `answer`, or the keys of a request that must succeed. Only " +
-			"one table may have it.",
+		doc: "raftsim injects faults only after a response shows that the cluster has formed. Give the keys of a request that must " +
+			"succeed, or name an operation with `answer`. Only one `[[client]]` may have this key.",
 		example: `{ request = "GET /status", ok = ['"voters":3'] }`,
 	})
 	keyAnswer = declare(formedAnswerKeys, "answer", aTrimmedText(), about{

@@ -26,8 +26,9 @@ var (
 	inspectForm = requestFormWith("inspect", inspectKeys)
 
 	keyInspect = declare(clientKeys, KeyInspect, anInspection(), about{
-		doc: "Asks each server for its state, to compare the replicas. It has the keys of a request, `position` and " +
-			"`digest`. A Go client names an operation that returns a `simclient.State`. Only one table may have it.",
+		doc: "raftsim asks each server for its state, and compares the replicas. Give the keys of a request, together with " +
+			"`position` and `digest`. For a Go client, give the name of an operation that returns a `simclient.State`. Only one " +
+			"`[[client]]` may have this key.",
 		example: `{ request = "GET /status", position = "index", digest = "hash" }`,
 	})
 	keyPosition = declare(inspectKeys, "position", aText(), about{

@@ -7,20 +7,24 @@ import (
 
 var (
 	keyLeadsLog = declare(leadsKeys, "log", aText(), about{
-		doc: "Required. The last server that has logged this text is the leader. It can have placeholders. " +
-			"With `${term}`, two leaders in one term are a violation. Add `${group}` if a server has several Raft groups.",
+		doc: "Required. A text that a server logs when it becomes the leader. raftsim treats the last server that has logged it as " +
+			"the leader. The text can have placeholders. If it has `${term}`, raftsim also checks that no term has two leaders. Add " +
+			"`${group}` if a server has several Raft groups.",
 		example: `"became leader in term ${term}"`,
 	})
 	keyLeadsUntil = declare(leadsKeys, "until", aText(), about{
-		doc:     "A server that logs this text no longer leads. With it, `view` shows old leaders too.",
+		doc: "A server that logs this text no longer leads. With this key, `view` can show an old leader that has not yet stepped " +
+			"down beside the new one.",
 		example: `"became follower"`,
 	})
 	keyLeadsTerm = declare(leadsKeys, "term", aText(), about{
-		doc:     "A line with `${term}` that the winner of an election logs before the line of `log`, if that one has no term.",
+		doc: "Use this if the line of `leads.log` does not contain the term. Give the text of an earlier line in which the winner of " +
+			"an election logs its term, with `${term}` in place of the number.",
 		example: `"election won: term=${term}"`,
 	})
 	keyLeadsWith = declare(leadsKeys, "with", aText(), about{
-		doc:     "An earlier kind of server that takes part in the same elections. The terms of both kinds are then compared.",
+		doc: "An earlier kind of server that takes part in the same elections. raftsim then checks that each term has at most one " +
+			"leader among the servers of both kinds.",
 		example: `"master"`, otherwise: "each kind has its own terms",
 	})
 )

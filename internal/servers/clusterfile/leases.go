@@ -9,11 +9,13 @@ import (
 
 var (
 	keyTTL = declare(workloadKeys, "ttl", aDuration(time.Millisecond, 24*time.Hour), about{
-		doc:     "The least time for which a `lock` is held after `acquire` or `renew`.",
+		doc: "Makes each lock of the model `lock` a lease. The server must keep the lease for at least this time after the client " +
+			"has sent `acquire` or `renew`.",
 		example: `"2s"`, otherwise: "locks never expire",
 	})
 	keyAlwaysExpires = declare(workloadKeys, "always_expires", aFlag(), about{
-		doc:     "A lease must also expire after a restart or a leader change.",
+		doc: "With `true`, raftsim also checks that a lease expires if it was held during a restart or a leader change. Otherwise " +
+			"only leases that begin after the faults must expire. It needs `ttl`.",
 		example: "true",
 	})
 )

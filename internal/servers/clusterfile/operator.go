@@ -19,8 +19,8 @@ var (
 	}
 
 	keyRemove = declare(operatorKeys, "remove", aRequest(), about{
-		doc: "Removes a member, as the first part of a replacement. The requests of a replacement go to the other " +
-			"servers in turn, and their placeholders stand for the member.",
+		doc: "Removes a member, as the first part of a replacement. The operator sends the requests of a replacement to the other " +
+			"servers in turn. Placeholders such as `${name}` stand for the member that it replaces.",
 		example: `"DELETE /members/${name}"`,
 	})
 	keyAdd = declare(operatorKeys, "add", aRequest(), about{
@@ -32,7 +32,7 @@ var (
 		example: `"POST /voters/${name}"`,
 	})
 	keyFind = declare(operatorKeys, "find", aRequest(), about{
-		doc:     "Gives `${id}` for `remove`, `promote` and `transfer`.",
+		doc:     "Looks up the id of a member. The requests `remove`, `promote` and `transfer` can send the result as `${id}`.",
 		example: `{ request = "GET /members", json = "members[name=${name}].id" }`,
 	})
 	keyTransfer = declare(operatorKeys, "transfer", aRequest(), about{
@@ -40,7 +40,7 @@ var (
 		example: `"POST /transfer?to=${name}"`,
 	})
 	keySnapshot = declare(operatorKeys, "snapshot", aRequest(), about{
-		doc:     "Asks for a snapshot. It goes to the member itself.",
+		doc:     "Asks a member to take a snapshot. The operator sends this request to that member.",
 		example: `"POST /snapshot"`,
 	})
 	keyNewMemberArgs = declare(operatorKeys, "args", aList(), about{

@@ -12,15 +12,18 @@ import (
 
 var (
 	keyPositions = declare(workloadKeys, "positions", aWordOfWorkload("store", "key", "key-until-delete"), about{
-		doc:     "Whether positions count for the whole store, for each key, or for each key until it is deleted.",
+		doc: "How the server counts its [positions](../servers/positions.md), such as revisions. With `store`, all keys share one " +
+			"counter. With `key`, each key has its own counter. With `key-until-delete`, the counter of a key may also restart " +
+			"after that key is deleted.",
 		example: `"store"`,
 	})
 	keyOwnPosition = declare(extraKeys, "position", aTrimmedText(), about{
-		doc:     "The field with the revision, offset, id or token of this write, or of the value that was read.",
+		doc: "The field of the response that holds a [position](../servers/positions.md): a revision, offset, id or fencing token. " +
+			"For a write, it is the position of that write. For a read, it is the position of the write that stored the value.",
 		example: `"header:ETag"`,
 	})
 	keyCurrentPosition = declare(extraKeys, "current_position", aTrimmedText(), about{
-		doc:     "The field with the position that the server has reached.",
+		doc:     "The field of the response that holds the newest position of the server, such as its current revision.",
 		example: `"header.revision"`,
 	})
 )

@@ -26,7 +26,7 @@ Copy it again after an upgrade of raftsim. No run reads the schema.
 
 The schema checks the names of keys, their types, and the bounds of numbers. It takes keys and words only in lower case, though ~simrun~ also takes capitals.
 Only ~simrun~ checks placeholders, the bounds of durations, and rules between keys.
-If a file names operations of its own, the schema may take a mistyped key of a client for the request of such an operation.
+If your file defines its own operations, the editor may not flag a mistyped key in ~[[client]]~, because that key could be the name of an operation.
 `
 
 // section is a part of the reference page. In its text, ~ stands for a backquote.
@@ -37,7 +37,7 @@ type section struct {
 
 var sections = []section{
 	{title: "The file", sets: fileForm.sets, text: "These keys and tables are at the top level."},
-	{title: "Servers", sets: serverForm.sets, text: `The keys of ~[[server]]~. A text for the log matches each line that contains it.
+	{title: "Servers", sets: serverForm.sets, text: `The keys of ~[[server]]~. Some keys give a text to look for in the server's log. Such a text matches each line that contains it.
 In ~ready~, ~formed~ and ~leads~, ~${any}~ stands for any text.
 See also [what is checked](../servers/what-is-checked.md) and [rolling upgrades](../servers/rolling-upgrades.md).`},
 	{title: "Clients", sets: []*keySet{nameKeys, orderKeys, clientKeys}, text: `The keys of each ~[[client]]~.
@@ -48,8 +48,9 @@ It also needs a [request](#requests) for each of its operations, under the name 
 	{title: "Requests", sets: []*keySet{requestKeys, resultKeys, extraKeys},
 		text: `A request is a text such as ~"GET /kv/${key}"~, or a table with these keys and those for [responses](#responses).`},
 	{title: "Watches", sets: []*keySet{watchKeys}, text: "Further keys of [the request ~watch~](../servers/watches.md)."},
-	{title: "Responses", sets: []*keySet{ruleKeys}, text: `These keys list statuses and parts of responses.
-Put them into one request, or into ~[[client]]~ or ~[operator]~ for all requests. Text counts before the status. If two texts match, the upper row counts.
+	{title: "Responses", sets: []*keySet{ruleKeys}, text: `These keys tell the client what a response means. Each lists status codes, or texts to look for in the response.
+Put a key into one request, or into ~[[client]]~ or ~[operator]~ to apply it to all their requests.
+If a response matches the text of one key and the status of another, the text decides. If it matches the texts of two keys, the key that comes first in this table decides.
 For gRPC, write codes in place of statuses: ~missing = ["NotFound"]~ or ~["NOT_FOUND"]~.`},
 	{title: "Settings", sets: settingForm.sets,
 		text: `Each key of ~[settings]~ names a setting. It has either ~values~, or ~min~ and ~max~: ~cache = { min = 1, max = 1000 }~.`},
@@ -60,7 +61,7 @@ For gRPC, write codes in place of statuses: ~missing = ["NotFound"]~ or ~["NOT_F
 	{title: "Steps", sets: []*keySet{stepKeys, requestStepKeys, commandKeys},
 		text: `A [~[[step]]~](../servers/steps.md) is a command, with ~args~, ~package~ or [~binary~](#servers), or a request.
 A request has [the keys](#requests) ~request~, ~body~, ~headers~ and ~json~, and those for responses except ~missing~. It can use the placeholders of the server, such as ~${address}~.
-It has the [protocol and port](#clients-with-requests) of the first client with requests, unless the step has its own. It has none of that client's headers and rules.`},
+Unless the step names its own [protocol and port](#clients-with-requests), it uses those of the first client with requests. It does not inherit that client's headers, or its keys for responses.`},
 	{title: "Operator", sets: []*keySet{operatorKeys},
 		text: `[~[operator]~](../servers/membership.md) needs one of ~remove~, ~transfer~ and ~snapshot~.
 It can also have a [protocol, a port and ~headers~](#clients-with-requests), and the keys for [responses](#responses).

@@ -176,7 +176,7 @@ var (
 	}
 
 	keyCreate = declare(requestClientKeys, "create", aRequest(), about{
-		doc:     "The request for a `cas` that expects no value. For Redis, that is `\"SET ${key} ${value} NX\"`.",
+		doc:     "The request for a `cas` that expects the key to be missing. For Redis, that is `\"SET ${key} ${value} NX\"`.",
 		example: `"POST /new/${key}?value=${value}"`, otherwise: "the request of `cas`, with an empty `${old}`",
 	})
 	keySetup = declare(requestClientKeys, "setup", oneOrMore(aRequest().syntax), about{
@@ -271,8 +271,8 @@ var (
 	requestForm = requestFormWith("request-table", extraKeys, watchKeys)
 
 	keyRequest = declare(requestKeys, "request", aTextOrList(), about{
-		doc: "Required. A method and a path, or a command of Redis. Write a list if an argument has spaces. For gRPC, " +
-			"it is `package.Service/Method`; you may leave out its start, if only one method fits.",
+		doc: "Required. A method and a path, or a command of Redis. Write a list if an argument has spaces. For gRPC, it is " +
+			"`package.Service/Method`; you may leave out the package or the service if only one method fits the rest.",
 		example: `"POST /kv/${key}"`,
 	})
 	keyBody = declare(requestKeys, "body", aText(), about{
@@ -285,9 +285,10 @@ var (
 		example: `{ X-Client = "${client}" }`,
 	})
 	keyJSON = declare(requestKeys, "json", aTrimmedText(), about{
-		doc: "The field of the response that has the result. Its name can be `${key}`. `\"rows[key=${key}].value\"` selects an element by its " +
-			"content, and `\\.` is a dot in a name. With gRPC, each read needs it, with the names of the `.proto` " +
-			"file. A stream is a list of its messages, so `\"0.value\"` is in the first one.",
+		doc: "The path to the JSON field that holds the result, with dots between its parts. A part can be `${key}`. " +
+			"`\"rows[key=${key}].value\"` takes `value` from the element of `rows` whose field `key` matches. Write `\\.` for a dot " +
+			"inside a name. With gRPC, each read needs this key, and the field names are those of the `.proto` file. A gRPC stream " +
+			"counts as a list of messages, so `\"0.value\"` is a field of the first message.",
 		example: `"kvs.0.value"`, otherwise: "the whole body",
 	})
 	keyBase64 = declare(resultKeys, "base64", aFlag().or(false), about{
@@ -295,8 +296,8 @@ var (
 		example: "true",
 	})
 	keyValueVersion = declare(resultKeys, "version", aTrimmedText(), about{
-		doc: "The field of the body with the version of the value, for `${version}`. A header, such as `ETag`, needs a " +
-			"Go client.",
+		doc: "The field of the response body that holds the version of the value. A later `cas` sends that version as `${version}`. " +
+			"If the version is in a header, such as `ETag`, you need a Go client.",
 		example: `"revision"`,
 	})
 )

@@ -32,8 +32,8 @@ var (
 		example: "[404]", otherwise: "nil of Redis",
 	})
 	_ = declare(ruleKeys, string(requests.Refused), aRule(), about{
-		doc: "Such a response says that the condition of a `cas` or a lock does not hold. Inside a request without a " +
-			"condition, it means `no_effect`.",
+		doc: "Such a response says that the condition of a `cas` or a lock does not hold. If you put this key into a request that " +
+			"has no condition, it means the same as `no_effect`.",
 		example: "[409]", otherwise: "nil of Redis",
 	})
 	_ = declare(ruleKeys, string(requests.Success), aRule(), about{

@@ -29,21 +29,23 @@ var (
 	snapshotKeys = new(keySet)
 
 	keyBulkWrites = declare(snapshotKeys, "bulk_writes", aNumber(0, workload.MostBulkWrites), about{
-		doc: "The writes that a server misses in a run with a long history. Take a fifth more than your snapshot threshold. " +
-			"0 turns all bulk writes off. With your own checker, only this key turns them on.",
+		doc: "Some runs send this many writes while one server is away, so that this server needs a snapshot to catch up. Set it 20 " +
+			"% above your snapshot threshold. 0 turns all bulk writes off. If you have your own checker, runs have bulk writes only " +
+			"if you set this key.",
 		example: "120000", otherwise: "12000, or fewer for a slow server",
 	})
 	keyBulkBytes = declare(snapshotKeys, "bulk_bytes", aNumber(1, workload.MostBulkBytes), about{
-		doc:     "The size of the value of each of these writes. Raise it for a threshold in bytes.",
+		doc:     "The size in bytes of the value of each bulk write. Raise it if your server takes a snapshot after a number of bytes.",
 		example: "4096", otherwise: "about 10",
 	})
 	keyTimeJump = declare(snapshotKeys, "time_jump", aDuration(0, LongestTimeJump), about{
-		doc: "The most time that a run skips, so that slow timers fire. Keep it below the lifetime of your values and " +
-			"credentials. `\"0s\"` turns it off.",
+		doc: "Some runs move the clocks forward by at most this time, so that slow timers fire. Keep it below the lifetime of your " +
+			"values and credentials. `\"0s\"` turns it off.",
 		example: `"30m"`, otherwise: "3h; 0s for locks without `ttl`, and if a step captures a value",
 	})
 	keyFrequent = declare(snapshotKeys, "frequent", aFlag().or(true), about{
-		doc:     "Some seeds change hashicorp/raft and etcd's Raft, so that they take many snapshots.",
+		doc: "If your server uses hashicorp/raft or etcd's Raft, some seeds make that library take many snapshots. `false` turns " +
+			"this off.",
 		example: "false",
 	})
 )

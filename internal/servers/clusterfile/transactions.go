@@ -19,7 +19,8 @@ var (
 		example: `"value"`, otherwise: "the whole row",
 	})
 	keyRowKey = declare(extraKeys, "row_key", aTrimmedText(), about{
-		doc:     "Only with `row_value`: the field of each row that ends with the key.",
+		doc: "Only for `scan`, together with `row_value`: the field of each row that holds the key. The key may have a prefix, as in " +
+			"`/test/k0`. Without `row_key`, raftsim usually cannot notice a value under the wrong key.",
 		example: `"key"`,
 	})
 )

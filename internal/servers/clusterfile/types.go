@@ -29,13 +29,13 @@ var (
 	grpcKeys = new(keySet)
 
 	keyTypes = declare(grpcKeys, "types", aTextOrList(), about{
-		doc: "Required with `grpc`. Generated Go packages, as the module of the server imports them, or `.proto` " +
-			"files, like `[\"api/kv.proto\"]`. Paths begin at the folder of `cluster.toml`. You need no `protoc`, and " +
-			"the server no reflection.",
+		doc: "Required with `grpc`. The definitions of your services and messages. Give the import paths of generated Go packages " +
+			"that the server's module can import, or `.proto` files, like `[\"api/kv.proto\"]`. File paths are relative to the folder " +
+			"of `cluster.toml`. You do not need `protoc`, and the server need not support reflection.",
 		example: `"example.com/db/api"`,
 	})
 	keyProtoPath = declare(grpcKeys, "proto_path", aTextOrList(), about{
-		doc:     "Only with `grpc`. The folders in which the imports of the `.proto` files begin.",
+		doc:     "Only with `grpc`. The folders in which raftsim looks for the files that your `.proto` files import.",
 		example: `["."]`, otherwise: "the folder of each file",
 	})
 )

@@ -9,7 +9,8 @@ import (
 )
 
 var keyUnused = declare(snapshotKeys, "unused", aList(), about{
-	doc:     "Snapshot code that your servers never run, as the summary names it. The report names an exemption.",
+	doc: "The parts of snapshot handling that your servers never use, by their names in the campaign's summary. A campaign then " +
+		"does not demand that its runs reach these parts. The report mentions the omitted check as an exemption.",
 	example: `["install"]`,
 })
 

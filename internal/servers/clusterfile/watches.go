@@ -18,28 +18,31 @@ var (
 	watchKeys = new(keySet)
 
 	keyEvents = declare(watchKeys, "events", aTrimmedText(), about{
-		doc: "The field of a message with its list of events.", example: `"result.events"`, otherwise: "the whole message",
+		doc: "The field of each message that holds the list of events.", example: `"result.events"`, otherwise: "the whole message",
 	})
 	keyEventKey = declare(watchKeys, "event_key", aTrimmedText(), about{
-		doc: "The field of an event with its key.", example: `"kv.key"`, otherwise: "the `${key}` of the request",
+		doc: "The field of each event that holds the changed key.", example: `"kv.key"`, otherwise: "the `${key}` of the request",
 	})
 	keyEventValue = declare(watchKeys, "event_value", aTrimmedText(), about{
-		doc: "Required. The field with its value.", example: `"kv.value"`,
+		doc: "Required. The field of each event that holds the new value.", example: `"kv.value"`,
 	})
 	keyEventPosition = declare(watchKeys, "event_position", aTrimmedText(), about{
-		doc: "Required. The field with its position.", example: `"sse:id"`,
+		doc: "Required. The field of each event that holds the position of the change, such as its revision.", example: `"sse:id"`,
 	})
 	keyDeleted = declare(watchKeys, "deleted", aTrimmedText(), about{
-		doc: "A text in each delete, or its type as a server-sent event.", example: `"DELETED"`, otherwise: "a delete has no value",
+		doc: "The client treats an event that contains this text as a delete. For server-sent events, you can give the event type " +
+			"instead.", example: `"DELETED"`, otherwise: "a delete has no value",
 	})
 	keyHeartbeats = declare(watchKeys, string(requests.Heartbeat), aList(), about{
-		doc: "Texts in messages that have no events, or their types as server-sent events.", example: `["BOOKMARK"]`,
+		doc: "The client ignores a message that contains one of these texts. For server-sent events, you can give event types " +
+			"instead.", example: `["BOOKMARK"]`,
 	})
 	keyKeyPrefix = declare(watchKeys, "key_prefix", aText(), about{
-		doc: "The text before `${key}` in the keys of events.", example: `"/test/"`,
+		doc: "The prefix of the keys in events. With `\"/test/\"`, an event for `/test/k0` is about the key `k0`.", example: `"/test/"`,
 	})
 	_ = declare(watchKeys, string(requests.Compacted), aRule(), about{
-		doc: "Such a response or message refuses a compacted position.", example: "[410]",
+		doc: "With such a response or message, the server refuses a watch because it has already compacted the requested position. " +
+			"That is not a violation.", example: "[410]",
 	})
 )
 

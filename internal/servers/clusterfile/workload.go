@@ -25,17 +25,18 @@ var (
 		example: `"stale"`, otherwise: "`\"linearizable\"`",
 	})
 	keyOperations = declare(workloadKeys, "operations", aMapOfWeights(), about{
-		doc: "The operations and their weights. For a client with requests, the default has only operations with a " +
-			"request.",
+		doc: "The operations that clients do, and their weights: a higher weight makes an operation more frequent. For a client with " +
+			"requests, the default includes only the operations for which you give a request.",
 		example: "{ get = 2, put = 1 }", otherwise: "those of the model, with equal weights",
 	})
 	keyUnjudged = declare(workloadKeys, "unjudged", aMapOfWeights(), about{
-		doc: "Further operations and their weights. The model ignores them. Your own checker gets them, and may ignore " +
-			"them.",
+		doc: "Further operations whose responses the model does not check, such as compactions, and their weights. Your own checker " +
+			"still gets their records, and may ignore them.",
 		example: "{ compact = 1 }",
 	})
 	keyAlways = declare(workloadKeys, "always", aList(), about{
-		doc:     "Further operations that every run has.",
+		doc: "Each seed chooses a subset of the operations. The operations in this list are in every subset, as is the write of a " +
+			"built-in model.",
 		example: `["get"]`, otherwise: "the write of a built-in model",
 	})
 	keySeldom = declare(workloadKeys, "seldom", aList(), about{
@@ -49,7 +50,7 @@ var (
 		example: `["balance", "deposit"]`, otherwise: "all that no client reserves, by name",
 	})
 	keyKeys = declare(workloadKeys, "keys", aNumber(1, 1000), about{
-		doc:     "The most keys of a run.",
+		doc:     "The maximum number of keys. Each seed chooses how many of them its run uses.",
 		example: "5", otherwise: "3; 1 for `register`",
 	})
 	keyPause = declare(workloadKeys, "pause", aPause().or(100*time.Millisecond), about{
@@ -61,22 +62,23 @@ var (
 		example: `"2s"`,
 	})
 	keyMilestones = declare(workloadKeys, "milestones", aList(), about{
-		doc:     "The names of milestones that a campaign counts one by one.",
+		doc: "Names of milestones, which are situations that your programs report. A campaign keeps a separate count for each listed " +
+			"name.",
 		example: `["snapshot sent"]`,
 	})
 	keyIgnoredAssertions = declare(workloadKeys, "ignored_assertions", aList(), about{
-		doc:     "Assertions whose failure is not a violation. The report names an exemption.",
+		doc:     "Assertions whose failure is not a violation. The report mentions the omitted check as an exemption.",
 		example: `["cache is warm"]`,
 	})
 
 	keyReserved = declare(clientKeys, "operations", aList(), about{
-		doc: "Reserves these operations: only these clients do them, and they do no others. One table must lack this " +
-			"key.",
+		doc: "Reserves these operations: only these clients do them, and they do no others. At least one `[[client]]` must lack this " +
+			"key; its clients do the remaining operations.",
 		example: `["compact"]`, otherwise: "all that no table reserves",
 	})
 	keyClientFinal = declare(clientKeys, "final", aList(), about{
-		doc: "Operations of these clients that must get a response after the faults, before the other clients begin " +
-			"their final ones.",
+		doc: "These clients do the listed operations after the faults, and each must get a response. The other clients begin their " +
+			"final operations only afterwards.",
 		example: `["compact"]`,
 	})
 	keyClientPause = declare(clientKeys, "pause", aPause(), about{
