@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftsim/internal/paxos/cluster"
+	"raftsim/internal/run/corename"
 	"raftsim/raft/server"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
@@ -22,7 +23,8 @@ type Scenario struct {
 	Theme func(seed uint64) string
 	// Application is the replicated application. nil: the key-value map.
 	Application workload.Application
-	// NewCore makes the consensus cores. nil: this project's own Raft.
+	// NewCore makes the consensus cores. nil: this project's own Raft. To name the core in a seed file, a catalogue may
+	// call it once outside any run.
 	NewCore server.NewCore
 	// Abilities say what these cores can do; nil for all that this project's own Raft can do. A run
 	// leaves out the rest (Result.Untried).
@@ -46,7 +48,8 @@ type Scenario struct {
 	smallCommands bool
 	// apart is a number of its own, with which Builtin changes the seed for Make. Otherwise scenarios
 	// would draw the same cluster, clients and noise for a seed.
-	apart uint64
+	apart    uint64
+	coreType func() string // set by NewCatalogue
 }
 
 // UsualWeight is the weight of a scenario without one. The built-in weights follow the scoreboard: see
@@ -114,6 +117,7 @@ func NewCatalogue(scenarios ...Scenario) (*Catalogue, error) {
 	keys := optionKeys()
 	for i := range c.scenarios {
 		s := &c.scenarios[i]
+		s.coreType = corename.OfMade(s.sampleCore)
 		if s.Name == "" || s.Make == nil {
 			return nil, fmt.Errorf("scenario %d %q: needs a name and Make", i+1, s.Name)
 		}

@@ -35,15 +35,18 @@ func (s *Scenario) core() string {
 	return cmp.Or(s.typeOfCore(), unnamedCore)
 }
 
-// typeOfCore makes a core, and returns the name of its type. If that fails, it returns "", and the runs report the failure.
+// typeOfCore returns the name of the type of the cores, or "".
 func (s *Scenario) typeOfCore() string {
-	defer func() { _ = recover() }()
-	cfg := raft.Config{ID: 1, ElectionTimeout: time.Second, HeartbeatInterval: time.Second / 10}
-	core, err := s.NewCore(cfg.WithDefaults(), 0, raft.InitialState{ConfState: raft.ConfState{Voters: []uint64{1, 2, 3}}, Incarnation: 1})
-	if err != nil {
+	if s.NewCore == nil || s.coreType == nil {
 		return ""
 	}
-	return corename.OfType(core)
+	return s.coreType()
+}
+
+// sampleCore makes a core that never runs.
+func (s *Scenario) sampleCore() (server.Core, error) {
+	cfg := raft.Config{ID: 1, ElectionTimeout: time.Second, HeartbeatInterval: time.Second / 10}
+	return s.NewCore(cfg.WithDefaults(), 0, raft.InitialState{ConfState: raft.ConfState{Voters: []uint64{1, 2, 3}}, Incarnation: 1})
 }
 
 // Tested returns the subject and the promises of a scenario, for replays and stores. identity is that of a finding, or "".
@@ -90,7 +93,7 @@ func namesOf(core string) []string {
 }
 
 func (s *Scenario) mayHaveCore(recorded string) bool {
-	return slices.Contains(namesOf(s.core()), recorded) || s.NewCore != nil && recorded == s.typeOfCore()
+	return slices.Contains(namesOf(s.core()), recorded) || recorded != "" && recorded == s.typeOfCore()
 }
 
 func coreWords(core string) string {

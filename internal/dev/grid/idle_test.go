@@ -125,6 +125,10 @@ func TestNoIdleOrWeakerCheckShowsAFix(t *testing.T) {
 			check(t, err)
 			check(t, os.WriteFile(seedFile, bytes.ReplaceAll(text, []byte("# promises"), []byte("# not in older files")), 0o644))
 			replay(t, seedFile, "weaker, with an older file", false)
+			if name == "replicas" { // no key could demand more here
+				write("fixed", [2]string{})
+				replay(t, seedFile, "fixed, with an older file", true)
+			}
 			if name == "keys" {
 				write("fixed", [2]string{"no_effect = [409]", "no_effect = [409]\nerror = ['stale']"})
 				replay(t, seedFile, "a further rule for responses, with an older file", false)

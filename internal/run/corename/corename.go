@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"strings"
+	"sync"
+	"time"
 )
 
 // Of returns the name of a function with its import path: "example.org/raft.NewCore". It is the same in a command and in its tests.
@@ -21,9 +23,30 @@ func Of[F any](function F) string {
 	return qualified(strings.ReplaceAll(name[:folderEnd]+base, "%2e", "."), rest)
 }
 
-// OfType returns the name of the type of a value, or of what it points to, in the form of Of. It returns "" for a type without a name.
-func OfType[T any](value T) string {
-	t := reflect.TypeOf(value)
+// OfMade returns a function that calls create once, and names the type of its result in the form of Of. The name is "" if the
+// type has none, or if create fails, panics or hangs. The runs report such a failure.
+func OfMade[T any](create func() (T, error)) func() string {
+	const patience = 3 * time.Second
+	return sync.OnceValue(func() string {
+		named := make(chan string, 1)
+		go func() {
+			defer close(named)
+			defer func() { _ = recover() }()
+			value, err := create()
+			if err == nil {
+				named <- ofType(reflect.TypeOf(value))
+			}
+		}()
+		select {
+		case name := <-named:
+			return name
+		case <-time.After(patience):
+			return ""
+		}
+	})
+}
+
+func ofType(t reflect.Type) string {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
