@@ -32,6 +32,8 @@ func (p *Process) fork(c *call) int64 {
 		return p.exec(c)
 	case !p.binary.IdleFork:
 		return p.lack(Fork, nameOf(c.Number))
+	case p.hasAccepted: // such a child has work, and its parent may only wait for SIGCHLD
+		return p.needChild("has accepted a connection, and then starts")
 	}
 	for _, d := range p.descriptors {
 		if d.open != nil && d.open.otherEnd != nil {
@@ -42,6 +44,9 @@ func (p *Process) fork(c *call) int64 {
 	p.idleChildren++
 	return id
 }
+
+// HasIdleChild reports whether the process has forked a child that never runs.
+func (p *Process) HasIdleChild() bool { return p.idleChildren > 0 }
 
 func (p *Process) isIdleChild(id int64) bool {
 	return firstIdleChild <= id && id < firstIdleChild+p.idleChildren

@@ -45,6 +45,7 @@ type Process struct {
 	timersMade   int64         // by timer_create
 	aioContexts  []*aioContext // by their ids; nil for a free one
 	idleChildren int64
+	hasAccepted  bool // a connection
 
 	imageDirectory string // the working directory, if only the image has it
 

@@ -106,6 +106,7 @@ func (p *Process) accept(c *call, o *open) int64 {
 	if !s.IsTCP() && p.revised() {
 		p.retry(&p.anything) // see connect
 	}
+	p.hasAccepted = true
 	p.putAddress(c.Args[1], c.Args[2], c.in[0], s.Accepted())
 	return p.install(p.newOpen(s, socketFlags(c.int(3))), 0, c.int(3))
 }

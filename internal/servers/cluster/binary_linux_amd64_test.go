@@ -61,9 +61,13 @@ func TestBinaryNamesTheFilesThatItLacks(t *testing.T) {
 
 func TestWaitForAnIdleChildIsInconclusive(t *testing.T) {
 	play(t, serverInC(t, `["sync"]`, "['forks']\nidle_fork = true")).ends(t, "", "")
-	r := play(t, serverInC(t, `["sync"]`, "['waits']\nidle_fork = true"))
-	if r.Signature != "" || !strings.Contains(r.Undecided, "on n1, the program waits in wait4") {
-		t.Errorf("violations %v, undecided %q", r.Violations, r.Undecided)
+	for mode, want := range map[string]string{
+		"waits": "on n1, the program waits in wait4", "pauses": "may wait for its child", "delegates": "and then starts a child",
+	} {
+		r := play(t, serverInC(t, `["sync"]`, "['"+mode+"']\nidle_fork = true"))
+		if r.Signature != "" || !strings.Contains(r.Undecided, want) {
+			t.Errorf("%s: violations %v, undecided %q", mode, r.Violations, r.Undecided)
+		}
 	}
 }
 

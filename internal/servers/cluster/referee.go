@@ -89,6 +89,8 @@ func (r rules) Deadline(number int) {
 	r.noteStandstill()
 	if when := fmt.Sprintf("%v after all faults ended", r.recovery()); r.majorityLost() {
 		r.stage.Exempt(checker.ExemptMajorityLost)
+	} else if late >= 0 && r.nodes[late].mayAwaitChild() {
+		r.nodes[late].doubtStart(when)
 	} else if r.judgeSteps(when) {
 		r.workload.Keys.JudgeOpenKeys(when)
 	} else if late >= 0 {

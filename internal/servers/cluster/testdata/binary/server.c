@@ -110,6 +110,7 @@ int main(int argc, char **argv) {
 	if (!strcmp(argv[1], "refused")) return socket(AF_PACKET, SOCK_RAW, 0) < 0;
 	if (!strcmp(argv[1], "forks")) assert(fork() > 0);
 	if (!strcmp(argv[1], "waits")) waitpid(fork(), 0, 0);
+	if (!strcmp(argv[1], "pauses") && fork() > 0) sleep(1000000);
 	if (!strcmp(argv[1], "random")) {
 		long n;
 		__asm__ volatile("rdrand %0" : "=r"(n));
@@ -120,5 +121,6 @@ int main(int argc, char **argv) {
 	struct sockaddr_in address = {AF_INET, htons(port())};
 	setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
 	assert(!bind(listener, (void *)&address, sizeof address) && !listen(listener, 16));
+	if (!strcmp(argv[1], "delegates") && accept(listener, 0, 0) >= 0) fork();
 	for (;;) serve(accept(listener, 0, 0), !strcmp(argv[1], "sync"));
 }
