@@ -87,14 +87,17 @@ func (p *Process) fetchRequest(r *aioRequest) linux.Errno {
 
 func (r *aioRequest) checkCommand() linux.Errno {
 	access := r.open.flags & linux.O_ACCMODE
-	hasTransfer := r.Buffer != 0 || r.Length != 0 || r.Offset != 0 || r.TransferFlags != 0
+	hasBuffer := r.Buffer != 0 || r.Length != 0
+	hasTransfer := hasBuffer || r.Offset != 0 || r.TransferFlags != 0
 	switch {
 	case r.Command == aioPoll, r.syncs() && !hasTransfer:
 	case !r.reads() && !r.writes():
 		return linux.EINVAL
 	case r.TransferFlags&^rwfKnown != 0:
 		return linux.EOPNOTSUPP
-	case r.reads() && access == linux.O_WRONLY, r.writes() && access == linux.O_RDONLY:
+	case r.reads() && access == linux.O_WRONLY:
+		return linux.EBADF
+	case r.writes() && access == linux.O_RDONLY:
 		return linux.EBADF
 	case r.Offset < 0:
 		return linux.EINVAL
