@@ -62,13 +62,22 @@ func checkWatched(answer []byte) error {
 		return err
 	}
 	var got struct {
-		Events []struct{ Key, Value, Position json.RawMessage }
+		Events []struct {
+			Key      *string
+			Value    json.RawMessage // null is a delete
+			Position *uint64
+		}
+		End       string
+		Compacted bool
 	}
 	_ = json.Unmarshal(answer, &got) // it fits the stricter type
 	for _, e := range got.Events {
 		if e.Key == nil || e.Value == nil || e.Position == nil {
-			return errors.New("each event needs the fields Key, Value and Position")
+			return errors.New("each event needs the fields Key, Value and Position, and only Value may be null")
 		}
+	}
+	if got.Compacted && got.End == "" {
+		return errors.New("the field Compacted needs the server's error in the field End")
 	}
 	return nil
 }

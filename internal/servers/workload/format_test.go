@@ -34,6 +34,10 @@ func TestWrongMessageNamesTheClientAndItsLine(t *testing.T) {
 		is + `"watched","Answer":{"Event":[]}}`:    `line 2: unknown field "Event"`,
 		is + `"watched","Answer":{"Events":[{}]}}`: "line 2: each event needs",
 		is + `"failed","Server":"n9"}`:             `"n9" has responded: name one of n1, n2`,
+
+		is + `"watched","Answer":{"Events":[{"Key":"k0","Value":"v","Position":null}]}}`: "line 2: each event needs",
+		is + `"watched","Answer":{"Events":[{"Key":null,"Value":"v","Position":1}]}}`:    "line 2: each event needs",
+		is + `"watched","Answer":{"Compacted":true}}`:                                    "line 2: the field Compacted needs",
 	} {
 		b, d := inOperation(t)
 		d.Write([]byte(line + "\n"))
