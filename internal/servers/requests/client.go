@@ -114,6 +114,7 @@ func (c *client) ask(r Request, op operation, deadline time.Time) report {
 		if means == "" && leadsOn && r.moved(a, next.Name != at.Name) {
 			means = Redirect
 		}
+		asksAgain := means == Redirect && !op.stream.hasAdvanced() // the same request would repeat those events
 		_, isOwn := errors.AsType[OwnError](err)
 		switch {
 		case err != nil && !sent && at.guessed && len(untried) > 0:
@@ -122,11 +123,11 @@ func (c *client) ask(r Request, op operation, deadline time.Time) report {
 			return report{Is: failed, Server: at.Name, Text: err.Error(), Redirects: followed, OwnError: isOwn}
 		case err != nil:
 			return report{Is: unknown, Server: at.Name, Text: err.Error(), Redirects: followed, OwnError: isOwn}
-		case means == Redirect && leadsOn && hops < maxHops:
+		case asksAgain && leadsOn && hops < maxHops:
 			followed = append(followed, redirectOf(at, a))
 			at = next
 			hops++
-		case means == Redirect && len(untried) > 0:
+		case asksAgain && len(untried) > 0:
 			followed = append(followed, redirectOf(at, a))
 			server, _ := namedIn(a.text, untried)
 			at = target{Server: server, guessed: true}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+	"time"
 )
 
 func TestServerSentEvents(t *testing.T) {
@@ -94,6 +95,22 @@ func TestEventsOfOneKey(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+func TestARedirectWithinAStreamRepeatsNoEvent(t *testing.T) {
+	const event, refusal = `{"v":"a","at":1}`, `{"error":"not the leader"}`
+	for _, first := range []string{refusal, event + refusal} {
+		b := withHTTP(t, "200 "+first, "200 "+event+refusal)
+		s := &stream{ctx: t.Context(), next: 1}
+		s.request = Request{Words: []string{"GET", "/watch"}, Rules: []Rule{{Means: Redirect, Part: "not the leader"}}}
+		s.request.Extras.Events = &EventFields{Value: "v", Position: "at"}
+		var got []Event
+		s.tell = func(w Watched) { got = append(got, w.Events...) }
+		b.poll(operation{Server: "n1", stream: s, values: map[string]string{}}, time.Minute)
+		if len(got) != 1 {
+			t.Errorf("%s: got %v", first, got)
 		}
 	}
 }

@@ -71,6 +71,7 @@ type stream struct {
 	ctx     context.Context
 	request Request
 	key     string
+	from    uint64      // the first position that its current request wants
 	next    uint64      // the position after its last event
 	outcome chan report // of its operation; only the first one counts
 	tell    func(Watched)
@@ -116,9 +117,9 @@ func (c *client) watch(op operation, deadline time.Time) report {
 func (c *client) poll(op operation, timeout time.Duration) {
 	const emptyPollsInTimeout = 4
 	for s := op.stream; s.ctx.Err() == nil; {
-		from := s.next
-		op.values[From] = strconv.FormatUint(from, 10)
-		op.values[After] = strconv.FormatUint(from-1, 10)
+		s.from = s.next
+		op.values[From] = strconv.FormatUint(s.from, 10)
+		op.values[After] = strconv.FormatUint(s.from-1, 10)
 		end := c.ask(s.request, op, time.Now().Add(timeout))
 		if s.ctx.Err() != nil {
 			return
@@ -130,11 +131,14 @@ func (c *client) poll(op operation, timeout time.Duration) {
 			return
 		}
 		s.endOperation(end)
-		if s.next == from {
+		if !s.hasAdvanced() {
 			time.Sleep(timeout / emptyPollsInTimeout)
 		}
 	}
 }
+
+// hasAdvanced reports whether the current request has got events. s may be nil.
+func (s *stream) hasAdvanced() bool { return s != nil && s.next > s.from }
 
 func (s *stream) endOperation(end report) {
 	select {
