@@ -54,8 +54,23 @@ func meaningOf(t *testing.T, line string) (fields map[string]any) {
 	return fields
 }
 
+func TestPythonReportsAThreadThatFailedBeforeRun(t *testing.T) {
+	sent := runPython(t, []string{"{}"}, "-c", `import simclient, threading
+thread = threading.Thread(target=lambda: 1 / 0)
+thread.start()
+thread.join()
+import testdata.conformance`)
+	if !strings.Contains(sent, "has an exception in a thread at <string>:2") {
+		t.Errorf("got %s", sent)
+	}
+}
+
 func playInPython(t *testing.T, replies []string) string {
-	python := exec.Command("python3", "-B", "testdata/conformance.py")
+	return runPython(t, replies, "testdata/conformance.py")
+}
+
+func runPython(t *testing.T, replies []string, args ...string) string {
+	python := exec.Command("python3", append([]string{"-B"}, args...)...)
 	python.Env = append(os.Environ(), "PYTHONPATH=.")
 	python.Stdin = strings.NewReader(strings.Join(replies, "\n") + "\n")
 	sent, err := python.CombinedOutput()
@@ -85,10 +100,23 @@ func playInGo(t *testing.T, replies []string) string {
 			op.Describe("get k0")
 			return op.Choose("limit", 1000000), nil
 		},
+		"edges":  useEdges,
 		"extras": useExtras,
 		"watch":  WatchKey(watchOneEvent),
 	}})
 	return sent.String()
+}
+
+func useEdges(_ context.Context, op Op) (any, error) {
+	op.Involves("index", 1)
+	op.Involves("index", 2)
+	chosen := map[string][]int64{}
+	for _, word := range strings.Split("abcdefgh", "") {
+		size := op.Size(word, 1000)
+		near, _ := op.Near(word, "index")
+		chosen[word] = []int64{size, near}
+	}
+	return chosen, nil
 }
 
 func useExtras(_ context.Context, op Op) (any, error) {
@@ -106,6 +134,7 @@ func watchOneEvent(ctx context.Context, w *Watch) error {
 	if w.From == 1 {
 		return Compacted(errors.New("gone"))
 	}
+	w.KeepsAlive()
 	w.Progress(w.From - 1)
 	w.Event(w.Key, "v", w.From)
 	<-ctx.Done()

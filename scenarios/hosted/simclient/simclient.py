@@ -32,6 +32,10 @@ _DEVICE = "/dev/raftsim"
 _VERSION = 2
 _SECOND = 1e9
 _SHORTEST_TIMEOUT = 0.001  # with 0, a socket would not block, and some drivers would wait forever
+_HIGHEST_LIMIT = 1 << 61
+_EDGE_ODDS = 8  # one size in so many is at or beside its limit
+_USUAL_ODDS = 4  # one operation in so many ignores the recent positions
+_DISTANCES = (0, 0, -1, 1)
 _BUGS = (NameError, AttributeError, TypeError, ImportError, SyntaxError)
 
 
@@ -74,7 +78,9 @@ class Op:
         self._deadline: float = time.monotonic() + self.timeout
         self._draw: int = op.get("Draw", 0)
         self._only: str = op.get("Only", "")
-        self._notes: dict[str, list[str]] = {}
+        self._notes: dict[str, list[object]] = {}
+        self._involved: dict[str, Object] = {}
+        self._recent: list[Object] = reply.get("Positions", [])
 
     def remaining(self) -> float:
         """Return the seconds until the function must return. The result is always above 0."""
@@ -99,20 +105,60 @@ class Op:
 
     def choose(self, word: str, count: int) -> int:
         """Return an option from 0 to count-1. Let 0 be the plainest, because shrink tries it."""
-        import hashlib  # it loads OpenSSL, which would slow the start of each client
-
-        is_left_out = self._only != "" and word not in self._only.split(", ")
-        if count <= 1 or self._draw == 0 or is_left_out:
+        if count <= 1 or self._is_plain(word):
             return 0
-        digest = hashlib.sha256(f"{self._draw} {word}".encode()).digest()
-        choice = int.from_bytes(digest[:8], "big") % count
+        choice = self._hash(word) % count
         if choice != 0:
-            self._notes.setdefault("Options", []).append(f"{word}={choice}")
+            self._note_option(word, choice)
         return choice
+
+    def size(self, word: str, limit: int) -> int:
+        """Return an option from 0 to 2*limit: of any scale, and often at or beside the limit."""
+        if limit < 1 or self._is_plain(word):
+            return 0
+        limit = min(limit, _HIGHEST_LIMIT)
+        most, random = 2 * limit, self._hash(word)
+        above = 1 << (self._hash(f"{word} scale") % (most.bit_length() + 1))
+        low = above // 2
+        size = low + random % (min(above, most + 1) - low)
+        if self._hash(f"{word} edge") % _EDGE_ODDS == 0:
+            size = limit - 1 + random % 3
+        if size != 0:
+            self._note_option(word, size)
+        return size
+
+    def involves(self, kind: str, number: int) -> None:
+        """Offer a position or an id to `near` in later operations. The last of a kind counts."""
+        self._involved[kind] = {"Kind": kind, "Number": number}
+        self._notes["Positions"] = list(self._involved.values())
+
+    def near(self, word: str, kind: str) -> int | None:
+        """Return a number that was just involved, or a neighbour. With None, choose as usual."""
+        recent = [p for p in reversed(self._recent) if p["Kind"] == kind]
+        if not recent or self._is_plain(word) or self._hash(word) % _USUAL_ODDS == 0:
+            return None
+        chosen = max(recent, key=lambda p: self._hash(f"{word} from {p.get('From', '')}"))
+        distance = _DISTANCES[self._hash(f"{word} distance") % len(_DISTANCES)]
+        number: int = chosen["Number"] + distance
+        self._note_option(word, number)
+        return number
 
     def describe(self, request: str) -> None:
         """Tell the command explain about a request that the operation sends."""
         self._notes.setdefault("Requests", []).append(request)
+
+    def _is_plain(self, word: str) -> bool:
+        is_left_out = self._only != "" and word not in self._only.split(", ")
+        return self._draw == 0 or is_left_out
+
+    def _hash(self, word: str) -> int:
+        import hashlib  # it loads OpenSSL, which would slow the start of each client
+
+        digest = hashlib.sha256(f"{self._draw} {word}".encode()).digest()
+        return int.from_bytes(digest[:8], "big")
+
+    def _note_option(self, word: str, value: int) -> None:
+        self._notes.setdefault("Options", []).append(f"{word}={value}")
 
 
 class Watch:
@@ -133,6 +179,10 @@ class Watch:
     def progress(self, position: int) -> None:
         """Report that the server says it has sent all events up to a position."""
         self._report(Progress=position)
+
+    def keeps_alive(self) -> None:
+        """Promise to notice a dead connection within a second. A silent stream is then wrong."""
+        self._report(KeepsAlive=True)
 
     def end(self, error: object, *, compacted: bool = False) -> None:
         """Report the end. With `compacted`, the server no longer has the position."""
@@ -162,6 +212,8 @@ def run(
     """
     _refuse_broad(unknown)
     threading.excepthook = _report_thread
+    for ended in _early_threads:
+        _report_thread(ended)
     reply = send("run", Operations=sorted(operations), Judge=judge is not None)
     while True:
         if "Op" in reply:
@@ -213,6 +265,8 @@ def _carry_out(function: Callable[[Op], object], op: Op, unknown: Errors) -> Obj
         return send("unknown", Text=str(error), **attempt, **op._notes)
     except unknown as error:
         return send("unknown", Text=_describe(error), **op._notes)
+    if isinstance(answer, dict):  # json takes no bytes as keys
+        answer = {_decode_bytes(k) if isinstance(k, bytes) else k: v for k, v in answer.items()}
     try:
         return send("ok", Answer=answer, **op._notes)
     except (TypeError, ValueError) as error:
@@ -247,6 +301,13 @@ def _raise_hidden_bug(error: Exception) -> None:
     cause = error.__cause__ if error.__suppress_context__ else error.__context__
     if isinstance(cause, _BUGS):
         raise cause
+
+
+def _keep_thread(ended: threading.ExceptHookArgs) -> None:
+    """Keep an exception for `run`. Until then, this program may be a server."""
+    if not _early_threads and ended.exc_type is not SystemExit:
+        _early_threads.append(ended)
+    _earlier_hook(ended)
 
 
 def _report_thread(ended: threading.ExceptHookArgs) -> None:
@@ -302,3 +363,6 @@ class _Device:
 
 
 _device = _Device()
+_early_threads: list[threading.ExceptHookArgs] = []
+_earlier_hook = threading.excepthook
+threading.excepthook = _keep_thread

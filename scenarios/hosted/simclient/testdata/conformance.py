@@ -25,6 +25,12 @@ def choose(op: simclient.Op) -> int:
     return op.choose("limit", 1000000)
 
 
+def edges(op: simclient.Op) -> object:
+    op.involves("index", 1)
+    op.involves("index", 2)
+    return {w.encode(): [op.size(w, 1000), op.near(w, "index") or 0] for w in "abcdefgh"}
+
+
 def extras(op: simclient.Op) -> object:
     op.responded_by(simclient.servers()[1])
     op.position(2**64 - 1)
@@ -41,6 +47,7 @@ def watch(op: simclient.Op) -> None:
     if stream.start == 1:
         stream.end("gone", compacted=True)
         return
+    stream.keeps_alive()
     stream.progress(stream.start - 1)
     stream.event(op.key, "v", stream.start)
 
@@ -55,6 +62,7 @@ simclient.run(
         "lose": lambda _: fail(EOFError("lost")),
         "try": lambda _: fail(simclient.Unknown("lost", [7])),
         "choose": choose,
+        "edges": edges,
         "extras": extras,
         "watch": watch,
     },
