@@ -37,6 +37,16 @@ func TestWatches(t *testing.T) {
 	}
 }
 
+func TestAFeedThatSkipsOwesTheLastDelete(t *testing.T) {
+	p := watching("k=${key}&from=${from}", eventFields)
+	p.workload += "\nwatches = 'newest-change'"
+	p.mustPass(t, "watch event")
+	r := p.campaign(t, "watch-lacks-deletes", "--seeds", "1")
+	if r.ExitCode != cli.ExitViolation || !strings.Contains(fmt.Sprint(r), "a watch did not catch up") {
+		t.Errorf("got %v", r)
+	}
+}
+
 func TestAStreamThatStalls(t *testing.T) {
 	watching("from=${from}", eventFields).mustFail(t, "watch-stalls", "LIN/wrong-watch: a watch did not catch up")
 	p := promised{workload: "positions = 'store'" + watchesFromGo, env: "KEEPS_ALIVE", faults: `"pause"`}

@@ -2,6 +2,9 @@ package workload
 
 // A gap shows only when a later event arrives. So after all other final operations, each client watches at each of its
 // servers, and each key, until it has the newest change. Its lasting stream must get there too, if that is certainly connected.
+//
+// The final operations end with writes, behind which a feed that skips could hide the loss of every delete. So for such a feed,
+// the last client to catch up then deletes a key, and catches up again.
 
 import (
 	"fmt"
@@ -18,6 +21,8 @@ type catchUp struct {
 	refusals int      // of this one, for compacted positions
 	since    sim.Time // it has waited for this one
 	attempt  *stream  // the last one that it has looked at
+	deletes  int      // its attempts at the last delete
+	deleting bool     // its last operation was one of these
 	ended    bool
 	results  []taskResult
 }
@@ -67,6 +72,11 @@ func (ch *watchCheck) planFinal(c *client, part finalPart) bool {
 	}
 	const betweenLooks = 20 * time.Millisecond
 	state := ch.of(c)
+	if state.deleting && c.failures > 0 && state.deletes < len(c.servers) {
+		ch.planLastDelete(c)
+		return true
+	}
+	state.deleting = false
 	if state.since == 0 {
 		state.since, state.attempt = ch.now(), state.slots[briefSlot]
 	}
@@ -87,8 +97,33 @@ func (ch *watchCheck) planFinal(c *client, part finalPart) bool {
 	case !s.keepsAlive:
 		ch.excusesSilence = true
 	}
+	if ch.owesLastDelete(c) {
+		ch.planLastDelete(c)
+		return true
+	}
 	state.ended, c.beginAt = true, sim.Never
 	return false
+}
+
+func (ch *watchCheck) owesLastDelete(c *client) bool {
+	p := ch.plan
+	if !p.watchesSkip || ch.of(c).deletes > 0 {
+		return false
+	}
+	othersLag := slices.ContainsFunc(ch.clients, func(other client) bool { return other.id != c.id && ch.lags(&other) })
+	at := position(p.verbs, "delete")
+	canDelete := at >= 0 && p.verbs[at].weight > 0 && p.chooses(c.kind, at)
+	return canDelete && !othersLag
+}
+
+// planLastDelete deletes the key of the client's final write, and lets its final watches begin again.
+func (ch *watchCheck) planLastDelete(c *client) {
+	c.next, c.beginAt = c.inTurn(position(ch.plan.verbs, "delete"), int(c.id)%ch.config.Keys, 0), ch.now()
+	c.next.isExtra = true
+	state := ch.of(c)
+	state.deletes++
+	state.deleting = true
+	state.task, state.since = 0, 0
 }
 
 func (ch *watchCheck) hasFinalWatch(c *client) bool {

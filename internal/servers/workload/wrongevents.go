@@ -205,6 +205,11 @@ func (ch *watchCheck) wrongEvent(p watches.Problem, streams []*stream, sources [
 		v.Detail += withAdvice("If the server starts after the position of the request, send ${after} in place of ${from}")
 	case p.Harm == watches.Unwanted && e.Position == s.From-1:
 		v.Detail += withAdvice("If the server starts at the position of the request, send ${from} in place of ${after}")
+	case p.Harm == watches.Unwanted && e.Position < s.From:
+		v.Detail += withAdvice("If the server may begin with older values, its feed does not fit this check: drop them in a client program")
+	case p.Harm == watches.Repeated:
+		v.Detail += withAdvice("If the server promises each event only at least once, its feed does not fit this check: " +
+			"drop the repeats in a client program")
 	}
 	if p.MayBeReplaced {
 		v.Detail += withAdvice(`If the server promises only the newest change of each key, set watches = "` + NewestChange + `" under [workload]`)
@@ -260,7 +265,7 @@ func (ch *watchCheck) addEvidence(c *evidence.Counts) {
 	optional := func(text, help string, met bool) {
 		c.AddNeed(evidence.Need{Name: "watch-promise", Text: text, Help: help, Met: evidence.One(met), Optional: true})
 	}
-	optional("progress notifications", "call Watch.Progress in a Go client", ch.hasProgress)
+	optional("progress notifications", "call Watch.Progress in a client program", ch.hasProgress)
 	if ch.compactsItself {
 		optional("refusals of old positions that no client has compacted", "", false)
 	}

@@ -114,6 +114,7 @@ func awaitEvents(wanted string, from uint64) (all []event) {
 			for _, key := range slices.Sorted(maps.Keys(c.Values)) {
 				switch {
 				case bug == "watch-drops-delete" && c.Revision == compacted && c.Values[key] == "":
+				case bug == "watch-lacks-deletes" && c.Values[key] == "":
 				case bug == "watch-holds-last" && c.Revision == revision:
 				case wanted == "" || wanted == key:
 					all = append(all, event{Key: key, Value: c.Values[key], Revision: c.Revision})
