@@ -64,6 +64,15 @@ func checkFaultsOfAIO(t *testing.T, b *Binary) {
 			t.Errorf("%d errors", errors.count)
 		}
 	})
+	t.Run("a sync covers a direct write only after its event", func(t *testing.T) {
+		for part, isUnsynced := range map[string]bool{"aioSyncsEarly": true, "aioSyncsAfterEvent": false} {
+			m := newMachine(t)
+			m.start(part).finish(Exit{})
+			if m.disk.HasUnsyncedBytes() != isUnsynced {
+				t.Errorf("%s: want unsynced bytes: %t", part, isUnsynced)
+			}
+		}
+	})
 	t.Run("a crash drops the later requests", func(t *testing.T) {
 		m := newMachine(t)
 		m.moment = func(op files.Op) bool {

@@ -1,9 +1,11 @@
 package native
 
-// A request of io_submit(2) moves its bytes at once, as pread and pwrite do. If it syncs, its event waits for the disk.
+// A request of io_submit(2) moves its bytes at once, as pread and pwrite do, except for those of aiodirect.go.
+// If it syncs, its event waits for the disk.
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"raftsim/internal/engine/abi"
 	"raftsim/internal/engine/linux"
@@ -144,11 +146,16 @@ func (r *aioRequest) change(p *Process, c *call) int64 {
 	if r.TransferFlags&rwfAppend != 0 {
 		r.Offset = f.Stat().Size
 	}
-	n := outcome(f.WriteAt(b, r.Offset))
-	p.noteWritten(c, r.open, b)
 	syncsAll := r.TransferFlags&rwfSync != 0 || f.Flags()&linux.O_SYNC == linux.O_SYNC
 	syncsData := r.TransferFlags&rwfSyncData != 0 || f.Synchronous()
-	if n > 0 && (syncsAll || syncsData) {
+	syncs := syncsAll || syncsData
+	if p.config.DirectWritesWait && !syncs && r.isDirect() {
+		p.directWrites = append(p.directWrites, directWrite{request: r, bytes: slices.Clone(b)})
+		return 0
+	}
+	n := outcome(f.WriteAt(b, r.Offset))
+	p.noteWritten(c, r.open, b)
+	if n > 0 && syncs {
 		r.sync(p, !syncsAll, n)
 	} else {
 		p.completeAIO(r, n)

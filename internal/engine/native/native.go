@@ -49,6 +49,8 @@ type Config struct {
 	KnowsPackages bool
 	// AIO gives the kernel its asynchronous I/O. Without it, io_setup fails with ENOSYS.
 	AIO bool
+	// DirectWritesWait lets a sync overtake an asynchronous write with O_DIRECT.
+	DirectWritesWait bool
 	// Observer may be nil. It needs a Scheduler.
 	Observer Observer
 	// HidesKernel is called when the process asks for routes, or uses a file of /proc or /sys that is not a basic one. With

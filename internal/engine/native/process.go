@@ -44,6 +44,7 @@ type Process struct {
 	timers       []*timer
 	timersMade   int64         // by timer_create
 	aioContexts  []*aioContext // by their ids; nil for a free one
+	directWrites []directWrite
 	idleChildren int64
 	hasAccepted  bool // a connection
 
@@ -236,7 +237,9 @@ func (p *Process) serve(c *call) {
 	p.serving = true
 	if table := p.table(); uint64(c.Number) < abi.SimCalls && table[c.Number].serve != nil {
 		p.beginCall(c)
-		result = table[c.Number].serve(p, c)
+		if p.directWrites == nil || p.finishDirectWrites(c) {
+			result = table[c.Number].serve(p, c)
+		}
 		p.endCall(c, result)
 		p.noteResult(c.Caller, result)
 		if result < 0 && p.config.Limited != nil {

@@ -13,7 +13,7 @@ import (
 )
 
 // Newest is the version of new cases.
-const Newest = 3
+const Newest = 4
 
 // NewestSearch is the last version that has changed which faults the seeds of real servers get.
 const NewestSearch = 2
@@ -45,18 +45,19 @@ type Behaviour struct {
 	Version int // only to give it to another case
 
 	// The programs and their machines.
-	Runtime1       bool // the programs have the first overlay of Go's runtime
-	OwnGodebug     bool // a release has its own GODEBUG defaults
-	RevisedSockets bool // the kernel has socket files, ranges of msync, and all of sockets.Config.Revised
-	WholeMachine   bool // routes, /proc, /sys, new process ids and new boot ids need no line of the case
-	DrawnClock     bool // the wall clocks begin at a random nanosecond
-	TestsHavePath  bool // Go tests have a PATH
-	FewTestFlags   bool // Go tests get no flags that only have their defaults
-	MapsCache      bool // the fault read-error does not fail mmap
-	EvenPorts      bool // a drawn port for UDP can be even
-	AIO            bool // the kernel has asynchronous I/O
-	KnowsPackages  bool // the build says which packages are not of the standard library; older cases guess that from their paths
-	SnapshotHooks  bool // the known Raft libraries report their snapshots
+	Runtime1         bool // the programs have the first overlay of Go's runtime
+	OwnGodebug       bool // a release has its own GODEBUG defaults
+	RevisedSockets   bool // the kernel has socket files, ranges of msync, and all of sockets.Config.Revised
+	WholeMachine     bool // routes, /proc, /sys, new process ids and new boot ids need no line of the case
+	DrawnClock       bool // the wall clocks begin at a random nanosecond
+	TestsHavePath    bool // Go tests have a PATH
+	FewTestFlags     bool // Go tests get no flags that only have their defaults
+	MapsCache        bool // the fault read-error does not fail mmap
+	EvenPorts        bool // a drawn port for UDP can be even
+	AIO              bool // the kernel has asynchronous I/O
+	DirectWritesWait bool // a sync can overtake an asynchronous write with O_DIRECT
+	KnowsPackages    bool // the build says which packages are not of the standard library; older cases guess that from their paths
+	SnapshotHooks    bool // the known Raft libraries report their snapshots
 
 	// The course of a run.
 	ConfirmsRemoval bool // the operator wipes a disk only after a confirmed removal
@@ -67,6 +68,7 @@ type Behaviour struct {
 	Rereads         bool // a client whose final reads miss a write waits, and reads again
 	WritesToReread  bool // before that, it makes one write
 	WatchesOweReads bool // if writes have no positions, a watch must catch up with those of reads
+	LastDelete      bool // a feed that may skip changes must show a delete at the end
 	EndsAtOnce      bool // a run can end after any turn of a process, and not only at a look of the referee
 
 	// The search.
@@ -97,38 +99,40 @@ func Of(k Keys) Behaviour {
 		search = LastSearch
 	}
 	return Behaviour{
-		Version:         k.Version,
-		Runtime1:        k.Runtime < 2,
-		OwnGodebug:      k.Revision >= 1,
-		ConfirmsRemoval: k.Revision >= 1,
-		ChecksAddition:  k.Revision >= 2,
-		RevisedSockets:  k.Revision >= 2,
-		TestsHavePath:   k.Revision >= 2,
-		FewTestFlags:    k.Revision >= 2,
-		Elections:       search >= 2,
-		FamiliesInTurn:  search >= 2,
-		EarlyUpgrades:   search >= 2,
-		SureFaults:      search >= 2,
-		BroadSweep:      search >= 2,
-		StallsFollower:  search == 2,
-		Triggers:        k.Version >= 1 || line(PurposeTriggers) != 0,
-		Formed:          line(PurposeFormed) != 0, // no version implies it, because a small case may have no acknowledged write
-		EndsAtOnce:      k.Version >= 1 && line(PurposeFormed) != 0 || line(PurposeTriggers) != 0,
-		DrawnClock:      k.Version >= 1 || line(PurposeDrawnClock) != 0,
-		MapsCache:       k.Version >= 2,
-		CleanLines:      k.Version >= 2,
-		Rereads:         k.Version >= 2,
-		WritesToReread:  k.Version >= 3,
-		EvenPorts:       k.Version >= 3,
-		AIO:             k.Version >= 3,
-		KnowsPackages:   k.Version >= 3,
-		Yields:          k.Version >= 3 && k.Runtime >= 2,
-		WatchesOweReads: k.Version >= 3,
-		SnapshotHooks:   k.Version >= 2,
-		WritePoints:     k.Version >= 2,
-		WritePointsInC:  k.Version >= 3,
-		Snapshots:       k.Version >= 2,
-		WholeMachine:    k.Version >= 1,
+		Version:          k.Version,
+		Runtime1:         k.Runtime < 2,
+		OwnGodebug:       k.Revision >= 1,
+		ConfirmsRemoval:  k.Revision >= 1,
+		ChecksAddition:   k.Revision >= 2,
+		RevisedSockets:   k.Revision >= 2,
+		TestsHavePath:    k.Revision >= 2,
+		FewTestFlags:     k.Revision >= 2,
+		Elections:        search >= 2,
+		FamiliesInTurn:   search >= 2,
+		EarlyUpgrades:    search >= 2,
+		SureFaults:       search >= 2,
+		BroadSweep:       search >= 2,
+		StallsFollower:   search == 2,
+		Triggers:         k.Version >= 1 || line(PurposeTriggers) != 0,
+		Formed:           line(PurposeFormed) != 0, // no version implies it, because a small case may have no acknowledged write
+		EndsAtOnce:       k.Version >= 1 && line(PurposeFormed) != 0 || line(PurposeTriggers) != 0,
+		DrawnClock:       k.Version >= 1 || line(PurposeDrawnClock) != 0,
+		MapsCache:        k.Version >= 2,
+		CleanLines:       k.Version >= 2,
+		Rereads:          k.Version >= 2,
+		DirectWritesWait: k.Version >= 4,
+		LastDelete:       k.Version >= 4,
+		WritesToReread:   k.Version >= 3,
+		EvenPorts:        k.Version >= 3,
+		AIO:              k.Version >= 3,
+		KnowsPackages:    k.Version >= 3,
+		Yields:           k.Version >= 3 && k.Runtime >= 2,
+		WatchesOweReads:  k.Version >= 3,
+		SnapshotHooks:    k.Version >= 2,
+		WritePoints:      k.Version >= 2,
+		WritePointsInC:   k.Version >= 3,
+		Snapshots:        k.Version >= 2,
+		WholeMachine:     k.Version >= 1,
 	}
 }
 

@@ -202,6 +202,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	load.Bulk = w.bulkConfig()
 	load.Control = w.switches.Control
 	load.Recovery = rules{w}.recovery()
+	load.NoLastDelete = !w.switches.LastDelete
 	load.WatchesOweOnlyWrites = !w.switches.WatchesOweReads
 	load.IsSynced = func(server sim.ProcID) bool { return !w.node(server).Disk.HasUnsyncedBytes() }
 	load.Rereads, load.WritesToReread = w.switches.Rereads, w.switches.WritesToReread

@@ -47,6 +47,8 @@ type Config struct {
 	// Recovery is the time that the last phase may take.
 	Recovery time.Duration
 	IsSynced func(server sim.ProcID) bool // whether all bytes on its disk are durable; it may be nil
+	// NoLastDelete is the opposite of behaviour.Behaviour.LastDelete.
+	NoLastDelete bool
 	// WatchesOweOnlyWrites is the opposite of behaviour.Behaviour.WatchesOweReads.
 	WatchesOweOnlyWrites    bool
 	Rereads, WritesToReread bool // see behaviour.Behaviour

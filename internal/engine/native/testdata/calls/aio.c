@@ -137,6 +137,17 @@ static void aioBatch(void) {
 	puts(content);
 }
 
+static void syncDirectWrite(int waits) {
+	begin();
+	submit(WRITE("a", .aio_fildes = open("file", O_WRONLY | O_DIRECT)));
+	if (waits) take(1, 1, 0);
+	submit(REQUEST(FSYNC));
+	take(2 - waits, 2, 0);
+}
+
+static void aioSyncsEarly(void) { syncDirectWrite(0); }
+static void aioSyncsAfterEvent(void) { syncDirectWrite(1); }
+
 void runAIO(const char *name) {
-	PART(aioTransfers) PART(aioRefusals) PART(aioWaits) PART(aioPoll) PART(aioBatch)
+	PART(aioTransfers) PART(aioRefusals) PART(aioWaits) PART(aioPoll) PART(aioBatch) PART(aioSyncsEarly) PART(aioSyncsAfterEvent)
 }
