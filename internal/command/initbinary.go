@@ -16,7 +16,12 @@ const includeLine = `
 
 // initBinary writes a file for a finished program.
 func initBinary(cmd *cobra.Command, folder, binary string, write ownWriter) error {
+	further := includeLine
 	found, err := image.Collect(image.Source{Binary: binary})
+	if folders := os.Getenv("LD_LIBRARY_PATH"); err != nil && folders != "" {
+		found, err = image.Collect(image.Source{Binary: binary, LibraryPath: folders})
+		further += fmt.Sprintf("\nenv = { LD_LIBRARY_PATH = %q }", folders)
+	}
 	if err != nil {
 		return err
 	}
@@ -34,5 +39,5 @@ func initBinary(cmd *cobra.Command, folder, binary string, write ownWriter) erro
 		return err
 	}
 	const leads = `# leads = { log = "became leader" } # so that faults aim at the leader`
-	return write(cmd, folder, binary, fmt.Appendf(nil, ownFile, "binary", binary, includeLine, leads))
+	return write(cmd, folder, binary, fmt.Appendf(nil, ownFile, "binary", binary, further, leads))
 }

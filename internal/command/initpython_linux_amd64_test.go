@@ -2,6 +2,7 @@ package command
 
 import (
 	"os"
+	"os/exec"
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
@@ -46,12 +47,13 @@ func TestMistakeOfPythonClientIsNotAFinding(t *testing.T) {
 	edit("cluster.toml", `"/app/sim/client.py"`, `"/etc/main.py"`) // with files, all cases share one image
 	file := textOf("cluster.toml")
 	for body, want := range map[string]string{
-		"def f(op): typo":                     "c1 has an exception in get at /etc/main.py:2: NameError",
-		"def f(op): json.loads('')":           "/etc/main.py:2: JSONDecodeError",
-		"def f(op): return {1}":               "c1 answers get at /etc/main.py:2 with a wrong value",
-		"def f(op)":                           `File "/etc/main.py", line 2`,
-		"def f(op): threading.Event().wait()": "c1 has not returned from get",
-		"def f(op): threading.Thread(target=lambda: typo).start()":               "in a thread at /etc/main.py:2: NameError",
+		"def f(op): typo":                                          "c1 has an exception in get at /etc/main.py:2: NameError",
+		"def f(op): json.loads('')":                                "/etc/main.py:2: JSONDecodeError",
+		"def f(op): return {1}":                                    "c1 answers get at /etc/main.py:2 with a wrong value",
+		"import subprocess; subprocess.run('ls')":                  "starts 'ls' at /etc/main.py:2",
+		"def f(op)":                                                `File "/etc/main.py", line 2`,
+		"def f(op): threading.Event().wait()":                      "c1 has not returned from get",
+		"def f(op): threading.Thread(target=lambda: typo).start()": "in a thread at /etc/main.py:2: NameError",
 		"def f(op):\n try: typo\n except Exception: raise simclient.Unknown(1)":  "/etc/main.py:3: NameError",
 		"simclient.run({}, unknown=(Exception,))":                                "would hide the bugs",
 		"simclient.run({'get': lambda op: '', 'put': id}, judge=lambda h: typo)": `File "/etc/main.py", line 2`,
@@ -82,4 +84,18 @@ time-jump #0 = at 2s by 5m
 	simrun(t, cli.ExitPass, "--cluster . replay bulk.seed")
 	edit("sim/client.py", `    ask(op, f"put `, `    ask(op, f"{'get' if op.key > 'w1020' else 'put'} `)
 	simrun(t, cli.ExitViolation, "--cluster . replay bulk.seed", "LIN/")
+}
+
+func TestInitKeepsTheLibraryPathOfTheShell(t *testing.T) {
+	needsPython(t)
+	folder := t.TempDir()
+	t.Chdir(folder)
+	const build = `echo 'int f(){return 0;}' | gcc -shared -xc -o libf.so - && echo 'int f(); int main(){return f();}' | gcc -xc -o server - -L. -lf`
+	must(exec.Command("sh", "-c", build).Output())
+	simrun(t, cli.ExitUsage, "init cluster --binary ./server", "in your shell")
+	t.Setenv("LD_LIBRARY_PATH", folder)
+	simrun(t, cli.ExitPass, "init cluster --binary ./server")
+	if file := must(cluster.LoadFile(".")); file.Roles[0].Builds[0].LibraryPath != folder {
+		t.Error(textOf("cluster.toml"))
+	}
 }

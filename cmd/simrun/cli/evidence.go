@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,6 +24,9 @@ func (a *app) runControl(ctx context.Context, f *campaignFlags) *evidence.Contro
 	})
 	if err != nil {
 		problem, _, _ := strings.Cut(err.Error(), "\n")
+		if hang, isHang := errors.AsType[*campaign.HangError](err); isHang {
+			problem = fmt.Sprintf("it did not end within %v; raise --hang", hang.After)
+		}
 		return &evidence.Control{Result: evidence.CouldNotTell, Why: "its run has no result: " + problem}
 	}
 	for _, scenario := range f.config.Scenarios {

@@ -130,7 +130,7 @@ func (c *Collection) addProgram(s Source) error {
 	l := &linker{Collection: c, home: path.Dir(loader.Path), environment: program.expand(s.LibraryPath), seen: map[*File]bool{}}
 	l.system = slices.Concat(c.configuredFolders("/etc/ld.so.conf", map[string]bool{}), []string{l.home}, standardFolders)
 	if missing := l.load(program); missing != nil {
-		return fmt.Errorf("needs the library %q, which is missing: install it, or name its folder as LD_LIBRARY_PATH in env", missing[0])
+		return fmt.Errorf("needs the library %q, which is missing: install it, or name its folder as LD_LIBRARY_PATH in env (for init, in your shell)", missing[0])
 	}
 	// The program may never open the others, so their libraries may be missing.
 	l.load(&object{needs: lateLibraries, rpath: program.rpath})

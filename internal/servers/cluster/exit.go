@@ -120,7 +120,7 @@ func (n *node) exited(exit native.Exit) {
 		first, _, _ := strings.Cut(e.reason, "\n")
 		w.note(n.Proc, kindExcused, "ends by itself before it has joined, and tries again: "+first, "exemption", checker.ExemptExitAllowed.String(), "reason", e.reason, "mark", 1)
 	default:
-		advice := n.adviceOnAbort(e)
+		advice := n.adviceOnAbort(e) + n.adviceOnJoin(e)
 		n.nameByLoss(&e)
 		e.nameSIGPIPE(exit)
 		e.note += advice

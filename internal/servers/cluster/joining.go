@@ -94,6 +94,17 @@ func (n *node) mayRetry() bool {
 	return n.joining() && (n.role.After != nil || len(w.servers()) > 1 && !struck)
 }
 
+// adviceOnJoin returns a note for a deliberate exit of a server that looked ready, but may not have joined. Otherwise it returns "".
+func (n *node) adviceOnJoin(e ending) string {
+	w := n.world
+	isLeftOut := w.workload.Serves() && !w.workload.HasAnswered(n.Proc)
+	mayHaveChosen := e.panic == nil && !e.bySignal
+	if !isLeftOut || !mayHaveChosen || n.role.ReadyLog != "" {
+		return ""
+	}
+	return "this server had not yet responded to a client; if it was still joining, let ready.log wait for the line that says that it has joined\n"
+}
+
 // retry notes a failed join.
 func (n *node) retry() {
 	n.wasReady = n.wasReady && n.rejoins // a new member must not get the arguments for the start of the cluster

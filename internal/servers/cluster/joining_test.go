@@ -79,6 +79,15 @@ func TestAFailedJoinIsARetry(t *testing.T) {
 	play(t, joiners(t, "-mistake=slow", "count = 3", "count = 1", "#server", second), kill).ends(t, "", "")
 }
 
+func TestOnlyAServerWithoutAResponseMayStillBeJoining(t *testing.T) {
+	for mistake, want := range map[string]bool{"exits-later": true, "answers-and-exits": false, "panics": false} {
+		r := play(t, joiners(t, "-mistake="+mistake, "#server", "after_leader = true"))
+		if note := r.Violations[0].Limitations; strings.Contains(note, "still joining") != want {
+			t.Errorf("%s has the note %q", mistake, note)
+		}
+	}
+}
+
 func TestFirstStart(t *testing.T) {
 	s := joiners(t, "", "#server", "after_leader = true\nfiles = { '/etc/conf' = '${first new}${later old}' }", "#top", "date = 2031-02-03")
 	r := play(t, s, "crash-at n2 #0 = at 1s for 100ms")

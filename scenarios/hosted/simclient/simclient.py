@@ -23,7 +23,10 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import Any, NoReturn
+from typing import TYPE_CHECKING, Any, NoReturn
+
+if TYPE_CHECKING:
+    from traceback import StackSummary
 
 Object = dict[str, Any]  # of JSON
 Errors = tuple[type[BaseException], ...]
@@ -315,14 +318,28 @@ def _report_thread(ended: threading.ExceptHookArgs) -> None:
         _report_mistake(ended.exc_value, "a thread")
 
 
-def _report_mistake(error: BaseException, during: str) -> Object:
-    import traceback  # it would slow the start of each client
+def _report_program(event: str, arguments: tuple[object, ...]) -> None:
+    """Name the line that starts another program. The simulator would only see a vfork."""
+    if event in ("subprocess.Popen", "os.system") and os.path.exists(_DEVICE):
+        import traceback
 
-    frames = traceback.extract_tb(error.__traceback__)
+        line = _own_line(traceback.extract_stack())
+        send("mistake", Text=f"starts {arguments[0]!r:.100} at {line}, but no child can run")
+        threading.Event().wait()  # until the run ends
+
+
+def _own_line(frames: StackSummary) -> str:
     callers = [frame for frame in frames if frame.filename != __file__]
     own = [frame for frame in callers if "/lib/python" not in frame.filename]
     last = (own or callers or frames)[-1]
-    text = f"has an exception in {during} at {last.filename}:{last.lineno}: {_describe(error):.200}"
+    return f"{last.filename}:{last.lineno}"
+
+
+def _report_mistake(error: BaseException, during: str) -> Object:
+    import traceback  # it would slow the start of each client
+
+    line = _own_line(traceback.extract_tb(error.__traceback__))
+    text = f"has an exception in {during} at {line}: {_describe(error):.200}"
     if not isinstance(error, _BUGS):
         text += ". If a fault can cause it, catch it, or add its class to unknown in simclient.run"
     return send("mistake", Text=text)
@@ -366,3 +383,4 @@ _device = _Device()
 _early_threads: list[threading.ExceptHookArgs] = []
 _earlier_hook = threading.excepthook
 threading.excepthook = _keep_thread
+sys.addaudithook(_report_program)
