@@ -71,6 +71,7 @@ func (c *choice) takeWithLogs(o *odd, fewFaults bool) {
 			}
 		}
 	}
+	c.takeLasting()
 	c.takeDamages()
 	c.takeWipes(o)
 	c.takeLines(o)
@@ -97,6 +98,13 @@ func (c *choice) takeFirstFaults(o *odd) {
 	c.takeFrom(0, first, func(e *Event) bool { return e.end && o.has(e) })
 	c.take(last, func(e *Event) bool { return e.life && !e.loss && slices.ContainsFunc(e.Procs, o.names) })
 	c.take(1, func(e *Event) bool { return e.mark > 0 && len(e.Procs) == 0 && !e.Disturbance })
+}
+
+// takeLasting chooses the faults whose effect stays, however old they are. Damaged and wiped disks have their own rows.
+func (c *choice) takeLasting() {
+	for _, name := range [...]string{"wall-step", "clock-step", "time-jump", "upgrade"} {
+		c.take(maxNeeds, func(e *Event) bool { return e.fault == name })
+	}
 }
 
 // takeEnds adds the last end of a server before each of its lines and losses. Else two lives would look like one.

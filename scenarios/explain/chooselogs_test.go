@@ -41,3 +41,33 @@ func TestRareLinesOfTheLevelInfoAreShown(t *testing.T) {
 		t.Error("--all must have each line of the log, and no traceback:\n", all.String())
 	}
 }
+
+func TestAnOldStepOfAClockIsShown(t *testing.T) {
+	p := newPlay()
+	p.System, p.Noisy = realServers, true
+	fault := func(name, text string) {
+		p.timer("west")
+		p.add("west", kind.Fault, text, "name", name, "class", "fault", "strikes", []string{"west"})
+		p.routine()
+	}
+	fault("wall-step", "the wall clock of west is set back")
+	for range 2 * maxNeeds {
+		fault("pause", "west is paused")
+	}
+	inOrder(t, written(t, explanationOf(t, p.broken(checker.Crash, "west")), TextOptions{}), "! the wall clock of west is set back")
+}
+
+func TestPartsOfWordsAreNoNames(t *testing.T) {
+	v := vocabulary{lines: []namingLine{{text: "F> can't open 'orders' of v7: Can't run on v20.20.2"}}}
+	for word, want := range map[string]bool{"can": false, "Can": false, "v20": false, "v7": true, "orders": true} {
+		if v.isName(word) != want {
+			t.Errorf("%s: want %v", word, want)
+		}
+	}
+}
+
+func TestFramesOfABinary(t *testing.T) {
+	if got := frames("4 threads [C.wait]:\nC.wait\n\tdb:+0x9"); len(got) != 1 || got[0] != "C.wait (db:+0x9)" {
+		t.Error(got)
+	}
+}

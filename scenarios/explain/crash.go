@@ -40,14 +40,17 @@ func titledStacks(stacks string) (all []string) {
 // (raft/main.go:63)". Those of the runtime and of loggers come last. A text in another form is returned line by line.
 func frames(stack string) []string {
 	var own, runtime, plain []string
-	lines := strings.Split(stack, "\n")
+	lines, ofPlace := strings.Split(stack, "\n"), ".go:"
+	if !strings.Contains(stack, ofPlace) {
+		ofPlace = ":+0x" // a binary has offsets
+	}
 	for i, line := range lines {
 		if line = strings.TrimSpace(line); line == "" && len(own)+len(runtime) > 0 {
 			break
 		} else if line != "" {
 			plain = append(plain, sim.Printable(line))
 		}
-		if i == 0 || !strings.HasPrefix(lines[i], "\t") || !strings.Contains(line, ".go:") {
+		if i == 0 || !strings.HasPrefix(lines[i], "\t") || !strings.Contains(line, ofPlace) {
 			continue
 		}
 		function := strings.TrimSpace(lines[i-1])

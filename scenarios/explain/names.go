@@ -88,12 +88,24 @@ func (v *vocabulary) isName(word string) bool {
 	}
 	uses, values := 0, 0
 	for _, l := range v.lines {
-		if at := indexOfName(l.text, word); at >= 0 {
+		if at := indexOfName(l.text, word); at >= 0 && !isFragment(word, l.text[at+len(word):]) {
 			uses++
 			values += btoi(isValue(l.text[:at], l.text[at+len(word):]))
 		}
 	}
 	return uses > 0 && (v.isIdentifier(word) || 2*values > uses)
+}
+
+// isFragment reports whether a word only begins a contraction such as "can't", or a version such as v1.2.
+func isFragment(word, after string) bool {
+	if len(after) < len("'t") {
+		return false
+	}
+	sign, next := after[0], rune(after[1])
+	if strings.TrimRightFunc(word, isDigit) == "v" {
+		return sign == '.' && isDigit(next)
+	}
+	return sign == '\'' && unicode.IsLetter(next) && !strings.ContainsFunc(word, isDigit)
 }
 
 // isValue reports whether the word between two texts is the value of a key, or stands in quotes or brackets.

@@ -75,8 +75,8 @@ func inOrder(t *testing.T, text string, parts ...string) {
 // The judge names the earlier answer first, although the damage comes after it.
 func TestRealServersShowTheCause(t *testing.T) {
 	text := written(t, explanationOf(t, lostWrite().judged([2]uint64{1, 2}, [2]uint64{2, 4})), TextOptions{})
-	inOrder(t, text, "What the failure needs", "2. At 0.014000 c1 begins set k0 4711; the response at 0.016000 is ok.", "3. At 0.417000 west loses power.",
-		"c2 begins set k0 4712; the response at 0.885000 is ok; 3 more like it follow", "What west did, logged and lost since c1#2 began, at 0.014000",
+	inOrder(t, text, "What the failure needs", "2. At 0.014000 c1 begins c1#2 at west: set k0 4711; the response at 0.016000 is ok.", "3. At 0.417000 west loses power.",
+		"c2 begins c2#1 at west: set k0 4712; the response at 0.885000 is ok; 3 more like it follow", "What west did, logged and lost since c1#2 began, at 0.014000",
 		"west loses 6 bytes of /wal", "west > info: restored the store of west revision=1 0.", "HERE THE CONTRADICTION SHOWS: c2 has the answer")
 	if strings.Contains(text, "WRONG") || strings.Contains(text, "begins get") || strings.Count(text, "lost the connection") > maxOddLines/3 {
 		t.Error(text)
@@ -124,7 +124,7 @@ func TestOutcomeComesBeforeALongRequest(t *testing.T) {
 	request := "4716 (ttl=5s): " + strings.Repeat("grant; ", 40)
 	p.operation(1, 3, "west", "write", request)
 	text := written(t, explanationOf(t, p.judged([2]uint64{1, 3})), TextOptions{})
-	inOrder(t, text, "c1 begins set k0 4716; the response at", "is ok; in full: set k0 4716 (ttl=5s): grant;",
+	inOrder(t, text, "c1 begins c1#3 at west: set k0 4716; the response at", "is ok; in full: set k0 4716 (ttl=5s): grant;",
 		"c1#3 set k0 4716: ok (WRONG), from west; in full: set k0 4716 (ttl=5s): grant;")
 }
 

@@ -120,6 +120,9 @@ func (a *asked) words() string {
 	const most = 180 // bytes of an answer
 	what, request := splitRequest(a.begin.Str("what"))
 	text := a.begin.Proc + " " + strings.Replace(a.begin.Text, a.begin.Str("what"), what, 1)
+	if a.end != nil && a.end.Str("server") != "" && len(a.redirects) == 0 { // a client may ignore the server that it is given
+		text = fmt.Sprintf("%s begins %v at %s: %s", a.begin.Proc, operationOf(a.begin), a.end.Str("server"), what)
+	}
 	switch {
 	case a.end == nil:
 		text += "; it has no response yet"

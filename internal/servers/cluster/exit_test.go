@@ -307,7 +307,7 @@ func TestConformance(t *testing.T) {
 	conformance.Check(t, catalogueOf(t, s), conformance.Failure{
 		Seed: seedFile(s, 500*ms, "setting size = 4", "schedule n1 t1 = 5", "crash-at n1 #0 = at 300ms for 150ms"),
 		Rule: "CRASH/program-ended", Decides: "crash-at",
-		Needs:         []string{"n1 is killed", "The setting size is 5, and not 1.", "n1 lets its goroutines take turns"},
+		Needs:         []string{"n1 is killed", "The setting size is 5, and not 1.", "n1 does its concurrent work"},
 		Lines:         shrink.Size{Faults: 1, Timings: 1, Settings: 1},
 		WithoutEffect: true,
 		Foreign:       []string{"LC/missing-commitment", "cluster.pre_vote", "faults.members"},

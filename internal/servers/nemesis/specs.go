@@ -51,7 +51,7 @@ func scheduleSpec() sim.Spec {
 	return sim.Spec{
 		Purpose: PurposeSchedule, Name: "schedule", Class: sim.ClassTiming, Fields: ofLife, Value: sim.CountFormat{},
 		Doc:   "the goroutines of a process take turns in another order, and it gets other random numbers",
-		Words: lifeWords("lets its goroutines take turns in a random order"),
+		Words: lifeWords("does its concurrent work in a random order"),
 	}
 }
 
