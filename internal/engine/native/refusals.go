@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"raftsim/internal/engine/linux"
 )
@@ -12,6 +13,7 @@ import (
 type refusals struct {
 	lock  sync.Mutex
 	names []string
+	last  map[string]int64 // only of a process: its monotonic clock at the last refusal of each call
 }
 
 // noteRefusal follows a call of C code that has failed.
@@ -37,6 +39,10 @@ func (p *Process) noteRefusal(c *call, errno linux.Errno) {
 func (p *Process) addRefusal(name string) {
 	p.refusals.add(name)
 	p.binary.refusals.add(name)
+	if p.refusals.last == nil {
+		p.refusals.last = make(map[string]int64)
+	}
+	p.refusals.last[name] = p.now
 }
 
 func (r *refusals) add(name string) {
@@ -57,3 +63,13 @@ func (b *Binary) Refused() []string {
 
 // Refused is Binary.Refused for this process alone, so it depends only on the run.
 func (p *Process) Refused() []string { return p.refusals.names }
+
+// RefusedWithin is Refused for the last part of the life of the process.
+func (p *Process) RefusedWithin(length time.Duration) (names []string) {
+	for _, name := range p.refusals.names {
+		if p.now-p.refusals.last[name] <= int64(length) {
+			names = append(names, name)
+		}
+	}
+	return names
+}

@@ -82,6 +82,18 @@ func (n *node) isBinary() bool { return !n.runsSteps() && n.role.Builds[n.build]
 
 // endingOfBinary is endingOf for a binary that no signal has crashed.
 func endingOfBinary(exit native.Exit, output string, age func(later int) time.Duration, timeout time.Duration) ending {
+	byLog := endingByLog(exit, output, age, timeout)
+	crash := logs.NodeCrash(output, age, timeout)
+	if crash == nil || exit.Code == 0 {
+		return byLog
+	}
+	e := foreignCrash(exit, crash)
+	e.earlierMark = byLog.mark
+	return e
+}
+
+// endingByLog is endingOfBinary for a runtime that does not say which failure has ended it.
+func endingByLog(exit native.Exit, output string, age func(later int) time.Duration, timeout time.Duration) ending {
 	if crash := logs.Crash(output); exit.Code == panicCode && crash != nil && crash.Stack != "" {
 		return endingOf(exit, output, age, timeout) // of the loader
 	}

@@ -156,7 +156,7 @@ func (n *node) findCrash(e ending) {
 	}
 	v.Mark, v.Limitations = e.mark, e.note
 	v.Fingerprint.Calls = e.calls()
-	if refused := n.life.process.Refused(); refused != nil {
+	if refused := n.suspectRefusals(); refused != nil {
 		v.Limitations += "the simulator refused these calls of the process: " + strings.Join(refused, ", ") + "\n"
 	}
 	if n.isClient() {
@@ -168,12 +168,21 @@ func (n *node) findCrash(e ending) {
 	n.world.add(v)
 }
 
+// suspectRefusals returns the refused calls that may explain a crash. A server that has become ready, and has gone on
+// for a timeout after a call, can do without it.
+func (n *node) suspectRefusals() []string {
+	if n.life.ready {
+		return n.life.process.RefusedWithin(n.world.file.Timeout)
+	}
+	return n.life.process.Refused()
+}
+
 // exemption returns why a server may end. Nothing excuses a runtime error. An error of the disk explains another
 // panic only if the program has named the error with it, or if may_exit declares it.
 func (n *node) exemption(e ending) (checker.Exemption, bool) {
 	t, planned := &n.life.trouble, e.panic == nil
 	explains := func(until int64, errorText string) bool {
-		isMeant := planned || strings.Contains(strings.ToLower(e.panic.Text), errorText) || n.isDeclaredAbort(e)
+		isMeant := planned || hasError(e.panic.Text, errorText) || n.isDeclaredAbort(e)
 		return t.awake < until && isMeant
 	}
 	switch {
@@ -193,10 +202,15 @@ func (n *node) exemption(e ending) (checker.Exemption, bool) {
 
 const textOfENOSPC, textOfEIO = "no space left on device", "input/output error"
 
+// hasError reports whether a message has the text of an error. Node.js has its own words for EIO.
+func hasError(message, text string) bool {
+	return strings.Contains(strings.ToLower(message), text) || text == textOfEIO && strings.Contains(message, "EIO: i/o error")
+}
+
 // isNamedBy reports whether the root cause of a failure has an error that the disk has given within the timeout.
 func (t *diskTrouble) isNamedBy(p *logs.Panic) bool {
 	names := func(until int64, text string) bool {
-		return t.awake < until && strings.Contains(strings.ToLower(p.Root()), text)
+		return t.awake < until && hasError(p.Root(), text)
 	}
 	return names(t.fullUntil, textOfENOSPC) || names(t.errorUntil, textOfEIO)
 }
