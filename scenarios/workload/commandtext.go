@@ -57,7 +57,7 @@ func (s *customSession) DescribeCommand(dst, command []byte) []byte {
 	for at := len(s.history) - 1; at >= 0; at-- {
 		g := &s.history[at]
 		place, _ := parted(s.notes[at].choice)
-		again, input := s.app.Choices[place].Command(nil, g.Client, g.Seq)
+		again, input := s.app.Choices[place].command(nil, g.Client, g.Seq, s.notes[at].earlier)
 		if bytes.Equal(again, command) {
 			return fmt.Appendf(dst, "%s %+v", s.Describe(nil, g.Client, g.Seq), input)
 		}

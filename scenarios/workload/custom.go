@@ -3,6 +3,7 @@ package workload
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -37,9 +38,19 @@ type Choice struct {
 	Read bool
 	// Command appends the command to dst and returns it with the model's input.
 	Command func(dst []byte, client, seq uint64) (command []byte, input any)
+	// CommandAfter replaces Command for an operation that depends on earlier responses, such as the acknowledgement
+	// of a job. It also gets the outputs that this client has received, the newest last, and must not change them.
+	CommandAfter func(dst []byte, client, seq uint64, outputs []any) (command []byte, input any)
 	// Output converts a result into the model's output. It returns an error if the result is
 	// invalid.
 	Output func(result []byte) (any, error)
+}
+
+func (c *Choice) command(dst []byte, client, seq uint64, outputs []any) (command []byte, input any) {
+	if c.CommandAfter != nil {
+		return c.CommandAfter(dst, client, seq, slices.Clip(outputs))
+	}
+	return c.Command(dst, client, seq)
 }
 
 // Name implements Application.
@@ -102,6 +113,7 @@ type customSession struct {
 	history      []checker.GenericOperation
 	notes        []customNote // of the history's operations
 	last         []int        // by client: position of its last operation, -1 if it has none
+	outputs      [][]any      // by client: see Choice.CommandAfter
 	clocksBroken bool
 	clock        uint64 // orders invocations and answers more finely than steps
 	count        Operations
@@ -112,6 +124,7 @@ type customNote struct {
 	choice   int64
 	begun    uint64 // step of the invocation
 	step     uint64 // step of the answer, or of the invocation while there is no answer
+	earlier  []any  // the outputs that its client had at the invocation
 	executed bool
 	answer   []byte // result of the first execution
 	outside  outside
@@ -131,7 +144,7 @@ func (s *customSession) Reset(p Plan) error {
 		}
 	}
 	s.history, s.notes, s.clock, s.count = s.history[:0], s.notes[:0], 0, Operations{}
-	s.last = s.last[:0]
+	s.last, s.outputs = s.last[:0], make([][]any, p.Clients+1)
 	for range p.Clients + 1 {
 		s.last, s.seen = append(s.last, -1), append(s.seen, 0)
 	}
@@ -172,11 +185,11 @@ func (s *customSession) Invoke(client, seq uint64, choice int64, step uint64, ds
 	at, read := parted(choice)
 	c := &s.app.Choices[at]
 	defer s.guard(&err, "Command", c)
-	command, input := c.Command(dst, client, seq)
+	command, input := c.command(dst, client, seq, s.outputs[client])
 	s.clock++
 	s.last[client] = len(s.history)
 	s.history = append(s.history, checker.GenericOperation{Client: client, Seq: seq, Input: input, Invoke: s.clock, Return: checker.NoReturn})
-	s.notes = append(s.notes, customNote{choice: choice, begun: step, step: step, outside: s.asks(client, read)})
+	s.notes = append(s.notes, customNote{choice: choice, begun: step, step: step, earlier: s.outputs[client], outside: s.asks(client, read)})
 	s.count.Invoked++
 	return command, nil
 }
@@ -197,6 +210,7 @@ func (s *customSession) Complete(client, seq, step, index uint64, result []byte)
 	s.clock++
 	s.history[at].Output, s.history[at].Return = output, s.clock
 	s.notes[at].step = step
+	s.outputs[client] = append(s.outputs[client], output)
 	s.answered(client, at, index)
 	return nil
 }

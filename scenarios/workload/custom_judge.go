@@ -10,9 +10,8 @@ import (
 	"raftsim/raft/client"
 )
 
-// Judge implements Session. It has two stages. The model searches for a legal order of the
-// operations. The known order in which the commands took effect is tried as a witness, if the model
-// supports that.
+// Judge implements Session. It has two stages. The known order in which the commands took effect is
+// tried as a witness, if the model supports that. Then the model searches for a legal order, see search.
 //
 // If the model rejects a step of the known order, the state machine differs from the model: it
 // executed these commands in this order and gave another answer. This is a violation even if the
@@ -21,20 +20,22 @@ import (
 //
 // Reads outside the log with a linearizable guarantee take part in both stages. In the witness they
 // follow the entry whose state they read. judgeReads checks the other reads.
-func (s *customSession) Judge(order []checker.Execution, budget uint64) Judgement {
+func (s *customSession) Judge(order []checker.Execution, budget uint64) (j Judgement) {
 	name := s.app.Model.Name()
-	j := Judgement{Stages: Stages{Parts: 1, OperationsJudged: uint64(len(s.history))}}
-	r, err := s.search(budget)
-	if err == nil {
-		err = r.Err
-	}
-	if err != nil {
-		j.Broken = fmt.Sprintf("its model %s failed: %v", name, err)
+	defer func() {
+		if p := recover(); p != nil {
+			j.Broken = fmt.Sprintf("its model %s failed: it panicked: %v", name, p)
+		}
+	}()
+	j = Judgement{Stages: Stages{Parts: 1, OperationsJudged: uint64(len(s.history))}}
+	var wrong checker.Violation
+	fits, misfit, why := s.try(order, &wrong)
+	r := s.search(order, fits, budget)
+	if r.Err != nil {
+		j.Broken = fmt.Sprintf("its model %s failed: %v", name, r.Err)
 		return j
 	}
 	j.Stages.PorcupineSteps = r.Steps
-	var wrong checker.Violation
-	fits, misfit, why := s.try(order, &wrong)
 	if fits {
 		j.Stages.WitnessYes++
 	} else {
@@ -93,15 +94,37 @@ func unnoticed(search checker.Verdict) string {
 	return "clients cannot tell, because another order of the operations explains their answers"
 }
 
-// search asks the model for any legal order. It turns a panic of the model into an error.
-func (s *customSession) search(budget uint64) (r checker.ModelReport, err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("it panicked: %v", p)
-		}
-	}()
+// search asks the model for any legal order.
+//
+// If the committed order fits, the search only tests the model. So a short one is enough, provided that the model also
+// accepts that order without the outputs that clients did not get.
+func (s *customSession) search(order []checker.Execution, fits bool, budget uint64) checker.ModelReport {
 	judged, _ := s.linearizable(s.history)
-	return s.app.Model.Check(judged, budget), nil
+	const stepsPerOperation, leastSteps = 4, 500
+	if short := leastSteps + stepsPerOperation*uint64(len(judged)); fits && short < budget {
+		r := s.app.Model.Check(judged, short)
+		if r.Verdict != checker.Inconclusive || r.Err != nil || s.acceptsUnheard(judged, order) {
+			return r
+		}
+	}
+	return s.app.Model.Check(judged, budget)
+}
+
+// acceptsUnheard reports whether the model's search accepts the operations one after the other: first the committed
+// order, and then those that never took effect.
+func (s *customSession) acceptsUnheard(judged []checker.GenericOperation, order []checker.Execution) bool {
+	count := uint64(len(judged))
+	serial := slices.Clone(judged)
+	for i := range serial {
+		serial[i].Invoke = count + uint64(i)
+	}
+	for place, at := range checker.WitnessOrder(judged, order, nil) {
+		serial[at].Invoke = uint64(place)
+	}
+	for i := range serial {
+		serial[i].Return = serial[i].Invoke
+	}
+	return s.app.Model.Check(serial, count).Verdict == checker.Linearizable
 }
 
 // try checks the committed order with the model. If the order fits, or the model cannot name the

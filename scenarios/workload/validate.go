@@ -116,7 +116,9 @@ func (c *Choice) check() error {
 		return fmt.Errorf("(%q) has a Text that ends like a read outside the log", c.Text)
 	case c.Read && c.Write:
 		return fmt.Errorf("(%q) is both Read and Write", c.Text)
-	case c.Command == nil:
+	case c.Command != nil && c.CommandAfter != nil:
+		return fmt.Errorf("(%q) has both Command and CommandAfter: set one", c.Text)
+	case c.Command == nil && c.CommandAfter == nil:
 		return fmt.Errorf("(%q) needs a Command", c.Text)
 	case c.Output == nil:
 		return fmt.Errorf("(%q) needs an Output", c.Text)
