@@ -66,7 +66,7 @@ func TestFixIsMeasured(t *testing.T) {
 func TestCampaignWritesTheLastingForm(t *testing.T) {
 	enterProject(t)
 	edit(serverFile, syncs, syncsNot)
-	replay := commandIn(t, simrun(t, cli.ExitViolation, "--cluster . --faults power campaign mixed --seeds 1-20 --stop-at LIN --shrink 0"), "replay")
+	replay := commandIn(t, simrun(t, cli.ExitViolation, "--cluster . --faults power campaign mixed --seeds 1-20 --stop-at LIN --shrink 1ns"), "replay")
 	file := replay[strings.LastIndex(replay, " ")+1:]
 	if text := textOf(file); !strings.Contains(text, "base = \"calm\"\n") || !strings.Contains(text, `operations = "listed"`) ||
 		!regexp.MustCompile(`(?m)^op .* from `).MatchString(text) || regexp.MustCompile(`(?m)^op .* after `).MatchString(text) || !strings.Contains(text, " of 3\n") {

@@ -41,7 +41,7 @@ type Config struct {
 	// BuildRest compiles what no run needs, after all runs. Its error is that of the campaign. It may be nil.
 	BuildRest func(context.Context) error
 	// StopAt has properties ("ES") and rules ("ES/two-votes-in-term"). The campaign ends with the
-	// first run that breaks one of them.
+	// first run that breaks one of them. Without shrinking, it leaves the findings of real servers unconfirmed.
 	StopAt   []string
 	KeepRuns int // number of runs to list in the summary, from the first on
 
@@ -324,6 +324,7 @@ type team struct {
 	results  chan result
 	next     atomic.Uint64 // index of the next run to hand out
 	stop     atomic.Bool
+	stopped  atomic.Bool // Summary.Stopped; the current runs do not count
 	cut      atomic.Bool // a worker left because ctx was cancelled
 	cancel   context.CancelFunc
 	// interrupted is Err of the caller's context. A system can see its end before the context of the workers does.

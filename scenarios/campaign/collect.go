@@ -282,6 +282,9 @@ var signatureOfHang = new(HangError).Result().Signature
 
 // add takes a result and adds up all results that are next in order.
 func (c *collector) add(r result) {
+	if c.summary.Stopped {
+		return // the run does not count, and may have been cut short
+	}
 	if stopped := r.err.stopped(); stopped != nil {
 		if tell := c.team.config.Dropped; tell != nil {
 			tell(r.err.Scenario, r.err.Seed, stopped.Where)

@@ -36,6 +36,10 @@ func (c *Config) saveAtOnce(k Kept, made *scenarios.Case) Kept {
 func (s *shrinker) work(k Kept) Kept {
 	c := s.config
 	k.took = 0
+	if s.team.endsAtOnce(k.Scenario) {
+		k.unsearched = true
+		return k
+	}
 	isLate := c.isShared(k.Scenario) && k.limit <= 0
 	if isLate || k.Unconfirmed && s.ctx.Err() != nil {
 		k.unsearched = true

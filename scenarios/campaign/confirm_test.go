@@ -105,3 +105,29 @@ func TestAConfirmedFileIsUsedAgainUnlessItWasEdited(t *testing.T) {
 		t.Errorf("the campaign has used the edited file %s", path)
 	}
 }
+
+func TestStopAtWithoutShrinkingMakesNoFurtherRun(t *testing.T) {
+	c := reseededConfig(t, failsWithRemark)
+	c.StopAt = []string{summaryOfCampaign(t, c).Findings[0].Signature}
+	c.Out, c.Shrink, c.ShrinkRuns = t.TempDir(), 0, 0
+	s := summaryOfCampaign(t, c)
+	if k := s.Kept[0]; k.File == "" || !k.Unconfirmed || s.ByPurpose != (RunCounts{ForSeeds: 1}) {
+		t.Errorf("file %q, unconfirmed %v, runs %v", k.File, k.Unconfirmed, s.ByPurpose)
+	}
+}
+
+func TestStopAtEndsLaterRuns(t *testing.T) {
+	c := reseededConfig(t, failsWithRemark)
+	rule := summaryOfCampaign(t, c).Findings[0].Signature
+	c = reseededConfig(t, func(c world.Config) bool {
+		for c.Seed > 1 && !c.Bounds.Stop.Stopped() {
+			runtime.Gosched()
+		}
+		return true
+	})
+	c.StopAt, c.Seeds.Last, c.Workers = []string{rule}, 3, 3
+	c.Shrink, c.ShrinkRuns, c.Hang = 0, 0, 0
+	if s := summaryOfCampaign(t, c); s.Runs != 1 || s.Interrupted {
+		t.Errorf("%d runs, interrupted %v", s.Runs, s.Interrupted)
+	}
+}

@@ -46,6 +46,9 @@ func (c *collector) keepFurther(ctx context.Context) {
 		ctx, cancel = context.WithDeadline(ctx, c.team.deadline)
 		defer cancel()
 	}
+	if slices.ContainsFunc(config.Scenarios, c.team.endsAtOnce) {
+		c.team.cancel() // the files get no further runs
+	}
 	journal, _ := c.journal.(furtherJournal)
 	for _, hits := range c.hits {
 		if !slices.ContainsFunc(hits, func(h hit) bool { return h.fingerprint() != fingerprint.Fingerprint{} }) {
@@ -54,7 +57,7 @@ func (c *collector) keepFurther(ctx context.Context) {
 		for i, h := range fingerprint.Choose(hits, c.split) { // later runs may have made some lines usual
 			k := Kept{Finding: Finding{Run: h.Run, Count: 1}, Result: &h.Result, Differs: c.split(h).Beside(c.split(hits[0]))}
 			k.MayBeUsual = c.summary.cannotTellApart(h.fingerprint(), hits[0].fingerprint())
-			k.Unconfirmed = config.isShared(h.Run.Scenario) && ctx.Err() != nil
+			k.Unconfirmed = config.isShared(h.Run.Scenario) && ctx.Err() != nil || c.team.endsAtOnce(h.Run.Scenario)
 			hasFile := slices.ContainsFunc(c.summary.Kept, func(o Kept) bool { return o.IsCheaper && o.Run == h.Run })
 			if i > 0 && config.Out != "" && !hasFile {
 				k.File, k.Problem = config.writeFurther(ctx, h)

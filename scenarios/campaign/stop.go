@@ -35,8 +35,16 @@ func (c *collector) note(run Run, res *scenarios.Result) {
 		if stopsAt(c.team.config.StopAt, signature) {
 			s.Stopped = true
 			c.team.stop.Store(true)
+			c.team.stopped.Store(true)
 		}
 	}
+}
+
+// endsAtOnce reports whether Config.StopAt has ended a campaign without shrinking. It then begins no more work on the
+// findings of a scenario of real servers.
+func (t *team) endsAtOnce(scenario string) bool {
+	shrinks := t.config.Shrink > 0 || t.config.ShrinkRuns > 0
+	return t.stopped.Load() && !shrinks && t.config.costly[scenario]
 }
 
 // stopsAt reports whether one of the properties and rules of Config.StopAt covers a signature.

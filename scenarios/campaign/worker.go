@@ -35,7 +35,7 @@ type stopper struct {
 }
 
 // Stopped implements sim.Stopper.
-func (s stopper) Stopped() bool { return s.worker.late.Load() == s.run }
+func (s stopper) Stopped() bool { return s.worker.late.Load() == s.run || s.worker.team.stopped.Load() }
 
 // Renew implements sim.RenewedStopper.
 func (s stopper) Renew() { s.worker.renewed.Store(int64(s.worker.team.awake.at(time.Now()))) }
@@ -69,7 +69,7 @@ func (w *worker) work(ctx context.Context) {
 			return // the collector has reported the run and started another worker
 		}
 		r.took = t.awake.at(time.Now()) - time.Duration(w.since.Load())
-		if r.err == nil {
+		if r.err == nil && !t.stopped.Load() {
 			r.err = t.checkRepeat(ctx, r)
 		}
 		t.slots.give(1)
