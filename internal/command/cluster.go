@@ -178,6 +178,7 @@ func (c *openedCluster) rebuild(ctx context.Context, folder func(string) (string
 	if err != nil {
 		return nil, err
 	}
+	old.Progress = c.system.Progress
 	if err := old.Compile(ctx); err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 
 	"raftsim/internal/command/subject"
 	"raftsim/internal/gotest"
+	"raftsim/internal/run/tether"
 )
 
 // packages returns the packages that the command line names.
@@ -102,7 +103,7 @@ func runGo(ctx context.Context, folder string, flags gotest.Flags, args ...strin
 	}
 	var said bytes.Buffer
 	c.Dir, c.Stderr = folder, &said
-	output, err := c.Output()
+	output, err := tether.Output(c)
 	if err != nil {
 		return "", errors.New("go " + args[0] + ": " + cmp.Or(strings.TrimSpace(said.String()), err.Error()))
 	}

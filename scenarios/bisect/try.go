@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/internal/run/tether"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 	"raftsim/sim"
@@ -74,7 +75,8 @@ func goBuild(s *search, binary string) (problem string, err error) {
 	if err := s.mendReplacements(s.module); err != nil {
 		return "", err
 	}
-	if out, err := s.command(filepath.Join(s.tree, s.module), "go", "build", "-buildvcs=false", "-o", binary, s.config.Package).CombinedOutput(); err != nil {
+	out, err := tether.CombinedOutput(s.command(filepath.Join(s.tree, s.module), "go", "build", "-buildvcs=false", "-o", binary, s.config.Package))
+	if err != nil {
 		return "it does not build: " + cmp.Or(firstLine(out), err.Error()), s.ctx.Err()
 	}
 	return "", nil

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"raftsim/internal/run/tether"
 )
 
 // builder builds programs from the tree at source. It writes only to scratch and to the build
@@ -160,7 +162,7 @@ func (b *builder) build(ctx context.Context, name string, changes []Change) (str
 	if runtime.GOOS == "windows" {
 		binary += ".exe"
 	}
-	out, err := b.goCommand(ctx, b.source, "build", b.linkFlags(), "-overlay="+list, "-o", binary, "./cmd/simrun").CombinedOutput()
+	out, err := tether.CombinedOutput(b.goCommand(ctx, b.source, "build", b.linkFlags(), "-overlay="+list, "-o", binary, "./cmd/simrun"))
 	switch {
 	case err == nil:
 		return binary, nil
@@ -213,7 +215,7 @@ func (b *builder) program(ctx context.Context) (files map[string]bool, err error
 	cmd := b.goCommand(ctx, b.source, "list", "-deps", "-json=Dir,Standard,GoFiles,CgoFiles,SFiles,EmbedFiles", "./cmd/simrun")
 	var complaint bytes.Buffer
 	cmd.Stderr = &complaint
-	out, err := cmd.Output()
+	out, err := tether.Output(cmd)
 	if err != nil {
 		return nil, &treeError{cause: err, first: compileError(complaint.String(), b.source, "")}
 	}

@@ -11,6 +11,8 @@ import (
 	"runtime"
 	"strings"
 	"time"
+
+	"raftsim/internal/run/tether"
 )
 
 // trial is the compiled Go test of a changed tree.
@@ -42,7 +44,7 @@ func (b *builder) buildTest(ctx context.Context, name string, changes []Change, 
 	if err != nil {
 		return nil, err
 	}
-	out, err := b.goCommand(ctx, b.source, "test", "-c", "-vet=off", b.linkFlags(), "-overlay="+list, "-o", t.binary, test.Package).CombinedOutput()
+	out, err := tether.CombinedOutput(b.goCommand(ctx, b.source, "test", "-c", "-vet=off", b.linkFlags(), "-overlay="+list, "-o", t.binary, test.Package))
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()

@@ -15,6 +15,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"raftsim/internal/run/realfile"
+	"raftsim/internal/run/tether"
 )
 
 // Program is a command that runs in a browser.
@@ -93,7 +94,7 @@ func build(ctx context.Context, goCommand, cache, pkg, dir string) (*Program, er
 		cmd.Dir, cmd.Env = dir, environment
 		var complaint bytes.Buffer
 		cmd.Stderr = &complaint
-		out, err := cmd.Output()
+		out, err := tether.Output(cmd)
 		if err != nil {
 			return nil, errors.New(firstLine(complaint.String() + "\n" + err.Error()))
 		}

@@ -164,7 +164,7 @@ var table = []room{
 	{name: "internal/store/night", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign", "scenarios/explain", "scenarios/shrink"}},
 	{name: "scenarios/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/campaign"}},
 	{name: "internal/report/status", floor: 5, imports: []string{"sim"}},
-	{name: "internal/run/realfile", floor: 5},
+	{name: "internal/run/realfile internal/run/tether", floor: 5},
 	{name: "internal/run/origin", floor: 5, imports: []string{"internal/engine/program", "sim", "scenarios"}},
 	{name: "internal/run/carryover", floor: 5, below: 2, imports: []string{"scenarios"}},
 	{name: "internal/report/summary", floor: 5, imports: []string{"checker", "internal/check/evidence"}},
@@ -204,7 +204,7 @@ var table = []room{
 	{name: "internal/engine/image", floor: 5, imports: []string{"internal/engine/linux"}},
 	{name: "internal/engine/build", floor: 5, imports: []string{
 		"internal/engine/cache", "internal/engine/overlay", "internal/engine/program", "internal/engine/toolchain",
-		"internal/engine/cpuid", "internal/engine/image", "internal/engine/linux",
+		"internal/engine/cpuid", "internal/engine/image", "internal/engine/linux", "internal/run/tether",
 	}},
 	{name: "internal/engine/native", floor: 5, below: 4, imports: []string{
 		"internal/engine/cpuid", "internal/engine/coverage", "internal/engine/linux/...", "internal/engine/abi", "internal/engine/overlay",
@@ -214,7 +214,7 @@ var table = []room{
 	// These are the two systems on the engine.
 	{name: "internal/servers/requests", floor: 6},
 	{name: "internal/servers/workload", floor: 6, below: 5, imports: []string{"internal/engine/linux", "internal/crash/logs", "internal/servers/requests", "checker/recorded"}},
-	{name: "internal/servers/grpcclient", floor: 6, imports: []string{"internal/engine/build", "internal/servers/requests", "sim"}},
+	{name: "internal/servers/grpcclient", floor: 6, imports: []string{"internal/engine/build", "internal/run/tether", "internal/servers/requests", "sim"}},
 	{name: "internal/servers/clusterfile", floor: 6, below: 6, imports: []string{"internal/servers/grpcclient", "internal/servers/requests", "internal/servers/workload", "internal/crash/logs"}},
 	{name: "internal/servers/nemesis", floor: 6, below: 5, imports: []string{
 		"internal/servers/clusterfile", "internal/servers/workload", "internal/engine/linux/...", "internal/engine/native", "scenarios",
@@ -223,6 +223,7 @@ var table = []room{
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{"internal/servers/...", "internal/crash/...", "internal/bundle", "internal/store/plaindata"}},
 	{name: "internal/gotest", floor: 6, below: 6, imports: []string{"internal/crash/...", "internal/bundle"}},
 
+	{name: ".", floor: 7}, // only a comment
 	{name: "cmd/simrun/cli", floor: 7, below: 7},
 	{name: "cmd/simrun", floor: 7, below: 7, imports: []string{"cmd/simrun/cli", "internal/command"}},
 	{name: "internal/command internal/dev/knownbugs", floor: 7, below: 7, imports: []string{"cmd/simrun/cli"}},

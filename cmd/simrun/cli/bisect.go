@@ -145,6 +145,9 @@ func (a *app) bisect(c bisect.Config, search similarFlags, ofCommand bool) error
 		return options.Reset(key) && !slices.ContainsFunc(changed, func(d scenarios.Difference) bool { return d.Key == key })
 	}
 	c.Progress = func(line string) { wrap(a.err, "", "  ", line) }
+	if c.Replay == nil { // other builds report their own progress
+		defer a.busy(firstSilence, "building and trying commits")()
+	}
 	ctx, release := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer release()
 	r, err := bisect.Find(ctx, c)

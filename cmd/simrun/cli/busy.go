@@ -5,10 +5,12 @@ import (
 	"io"
 	"sync"
 	"time"
+
+	"raftsim/internal/report/status"
 )
 
 // firstSilence is how long work may take before a line on stderr says what it is.
-const firstSilence = 5 * time.Second
+const firstSilence = status.FirstSilence
 
 // busyWriter is stderr during work that may be silent for minutes.
 type busyWriter struct {
@@ -40,20 +42,11 @@ func (a *app) busy(silence time.Duration, doing string) (done func()) {
 	if a.quiet {
 		return func() {}
 	}
-	b, began, stop := &busyWriter{to: a.err}, time.Now(), make(chan struct{})
+	b := &busyWriter{to: a.err}
 	a.err = b
-	go func() {
-		for ; ; silence = min(2*silence, 30*time.Second) {
-			select {
-			case <-stop:
-				return
-			case <-time.After(silence):
-				b.breakSilence(fmt.Sprintf("%s, for %s now", doing, time.Since(began).Round(time.Second)))
-			}
-		}
-	}()
+	stop := status.Remind(silence, func(passed time.Duration) { b.breakSilence(fmt.Sprintf("%s, for %s now", doing, passed)) })
 	return func() {
-		stop <- struct{}{}
+		stop()
 		a.err = b.to
 	}
 }

@@ -159,6 +159,7 @@ func (a *app) mutants(f *mutantsFlags) error {
 		return err
 	}
 	c.Progress = func(line string) { fmt.Fprintln(a.err, line) }
+	defer a.busy(firstSilence, "building and running the changed programs")()
 	ctx, release := untilInterrupted()
 	defer release()
 	report, err := mutants.Score(ctx, c)

@@ -90,6 +90,7 @@ func (a *app) mutantsAuto(cmd *cobra.Command, f *mutantsFlags, packages []string
 		return err
 	}
 	c.Progress = func(line string) { fmt.Fprintln(a.err, line) }
+	defer a.busy(firstSilence, "building and running the changed programs")()
 	ctx, release := untilInterrupted()
 	defer release()
 	report, err := auto.Test(ctx, c)

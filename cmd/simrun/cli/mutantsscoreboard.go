@@ -99,6 +99,7 @@ func (a *app) mutantsScoreboard(cmd *cobra.Command, f *mutantsFlags) error {
 			return fmt.Errorf("--compare %s: the page calls no bug caught", f.scoreboard.compare)
 		}
 	}
+	defer a.busy(firstSilence, "building and running the changed programs")()
 	ctx, release := untilInterrupted()
 	defer release()
 	board, err := scoreboard.Measure(ctx, c)

@@ -32,8 +32,7 @@ func (a *app) newPager(hang time.Duration) *pager {
 		return p
 	}
 	var err error
-	defer a.busy(firstSilence, "compiling the program of the pages")()
-	if p.program, err = viewProgram(); err != nil {
+	if p.program, err = a.viewProgram(); err != nil {
 		p.missing = err.Error()
 		a.complain(fmt.Errorf(`the page only plays the run, without "what if?": %w`, err))
 	}

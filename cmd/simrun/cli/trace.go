@@ -68,6 +68,7 @@ func (a *app) listen(c *scenarios.Case, trace, story bool, stopAt, rule string, 
 
 // findBroken runs a case to find out which steps break rules.
 func (a *app) findBroken(t *lineTracer, c *scenarios.Case, hang time.Duration) error {
+	defer a.busy(firstSilence, "making a first run, to find the steps that break rules")()
 	res, err := campaign.Guarded(a.cat, c, scenarios.RunOptions{}, hang)
 	if errors.As(err, new(*campaign.HangError)) {
 		fmt.Fprintln(a.err, "the run did not end within --hang; running it again to write what happens before that")

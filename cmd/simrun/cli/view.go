@@ -124,7 +124,7 @@ func (a *app) playground() (html []byte, digest string, err error) {
 	if a.needs {
 		return nil, "", fmt.Errorf("this system does not run in a browser, so a page needs a run: name a seed file, a record or a scenario, like: %s view FILE.seed", a.name)
 	}
-	program, err := viewProgram()
+	program, err := a.viewProgram()
 	if err != nil {
 		return nil, "", err
 	}
@@ -134,7 +134,8 @@ func (a *app) playground() (html []byte, digest string, err error) {
 
 // viewProgram returns this program for the browser: the one beside it, as in the archives of
 // releases, or else a new one.
-func viewProgram() (*view.Program, error) {
+func (a *app) viewProgram() (*view.Program, error) {
+	defer a.busy(firstSilence, "compiling the program of the pages")()
 	if self, err := os.Executable(); err == nil {
 		if program := view.Shipped(self); program != nil {
 			return program, nil

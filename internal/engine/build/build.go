@@ -24,6 +24,7 @@ import (
 	"raftsim/internal/engine/overlay"
 	"raftsim/internal/engine/program"
 	"raftsim/internal/engine/toolchain"
+	"raftsim/internal/run/tether"
 )
 
 // Source names a main package.
@@ -165,7 +166,7 @@ func (b *builder) run(args ...string) (string, error) {
 	said := new(remarks)
 	c.Stderr = said
 	stop := b.watch(said, firstProgress)
-	out, err := c.Output()
+	out, err := tether.Output(c)
 	stop()
 	if b.ctx.Err() != nil {
 		return "", b.ctx.Err()

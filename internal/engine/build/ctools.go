@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/engine/cpuid"
 	"raftsim/internal/engine/overlay"
 	"raftsim/internal/engine/program"
+	"raftsim/internal/run/tether"
 )
 
 // CgoTags returns the tags that a build with cgo adds. A static C library cannot look up hosts and users, so Go does that.
@@ -155,7 +156,7 @@ func (c cToolchain) run(tool, input string, args ...string) (string, error) {
 	command := exec.CommandContext(c.builder.ctx, words[0], words[1:]...)
 	command.Dir, command.Stdin = cmp.Or(c.dir, c.builder.dir), strings.NewReader(input)
 	command.Env = slices.Concat(command.Environ(), c.builder.env, []string{"LC_ALL=C"})
-	output, err := command.CombinedOutput()
+	output, err := tether.CombinedOutput(command)
 	return strings.TrimSpace(string(output)), err
 }
 

@@ -15,6 +15,9 @@ type Progress struct {
 }
 
 func (p Progress) String() string {
+	if p == (Progress{}) {
+		return "the go command is still at work"
+	}
 	if p.All == 0 {
 		return fmt.Sprintf("downloading modules, %d so far", p.Downloads)
 	}
@@ -67,7 +70,7 @@ func (b *builder) watch(said *remarks, pause time.Duration) (stop func()) {
 				return
 			case <-time.After(pause):
 			}
-			if p := b.progress(said.lines()); p != (Progress{}) {
+			if p := b.progress(said.lines()); p != (Progress{}) || pause > firstProgress {
 				b.source.Progress(p)
 			}
 		}

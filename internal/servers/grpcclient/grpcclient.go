@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"raftsim/internal/engine/build"
+	"raftsim/internal/run/tether"
 	"raftsim/internal/servers/requests"
 	"raftsim/sim"
 )
@@ -99,7 +100,7 @@ func Describe(ctx context.Context, w Wanted, server build.Source) ([]byte, error
 	c := exec.CommandContext(ctx, "go", "run", "-trimpath", "./describe")
 	c.Dir, c.Stdin, c.Stderr = dir, bytes.NewReader(input), &said
 	c.Env = append(c.Environ(), "GOWORK=off", "GOFLAGS=-buildvcs=false", "CGO_ENABLED=0", "GOOS=", "GOARCH=")
-	output, err := c.Output()
+	output, err := tether.Output(c)
 	var answer struct {
 		Types   []byte
 		Error   string

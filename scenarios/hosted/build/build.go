@@ -3,6 +3,7 @@ package build
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"path/filepath"
 
 	"raftsim/internal/engine/toolchain"
+	"raftsim/internal/run/tether"
 	"raftsim/scenarios/hosted/overlay"
 )
 
@@ -44,7 +46,8 @@ func Program(directory string, tests bool, arguments ...string) ([]byte, error) 
 	// The code must not depend on folders and commits, because seed files name the code that they fit.
 	build := command(tools.Program, directory, append(append(verb, "-trimpath", "-buildvcs=false", "-overlay", replaced, "-o", output), arguments...)...)
 	build.Env = append(append(build.Environ(), tools.Env...), "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0", "GOFLAGS=")
-	if text, err := build.CombinedOutput(); err != nil {
+	text, err := tether.CombinedOutput(build)
+	if err != nil {
 		return nil, fmt.Errorf("%s cannot run in the simulator: %s\n%s", directory, reasonOf(string(text)), bytes.TrimSpace(text))
 	}
 	code, err := os.ReadFile(output)
@@ -69,7 +72,7 @@ func overlayDirectory(scratch string) string {
 }
 
 func command(program, directory string, arguments ...string) *exec.Cmd {
-	c := exec.Command(program, arguments...)
+	c := exec.CommandContext(context.Background(), program, arguments...)
 	c.Dir = directory
 	return c
 }

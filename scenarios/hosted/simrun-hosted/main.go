@@ -15,6 +15,7 @@ import (
 
 	"raftsim/internal/command"
 	"raftsim/internal/command/subject"
+	"raftsim/internal/report/status"
 	"raftsim/scenarios"
 	"raftsim/scenarios/hosted"
 	"raftsim/scenarios/hosted/build"
@@ -71,6 +72,9 @@ func environment(all []string) (program, call []string) {
 
 // compile builds the program in a directory, or the tests there.
 func compile(directory string, tests bool) (*hosted.Program, error) {
+	defer status.Remind(status.FirstSilence, func(passed time.Duration) {
+		fmt.Fprintf(os.Stderr, "building %q, for %s now\n", directory, passed)
+	})()
 	code, err := build.Program(directory, tests)
 	if err != nil {
 		return nil, err
