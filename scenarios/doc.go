@@ -1,5 +1,8 @@
 // Package scenarios turns seeds and files into cases, and cases into results.
 //
+// To test your own state machine or Raft, you need only [Scenario], [NewCatalogue] and [MakeMixed], and
+// [raftsim/scenarios/simtest] to run them. Most other types are for tools.
+//
 // A [Case] is everything that a run depends on, besides the code: options, a base (a calm world, or
 // random faults of a seed), masks that switch off some of these faults, and overrides, which are
 // explicit disturbances. A [Scenario] makes a case from a seed. A [SeedFile] holds a case as text.

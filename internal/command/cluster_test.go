@@ -71,6 +71,7 @@ func TestClusterFileAloneChangesNothing(t *testing.T) {
 		t.Setenv("GITHUB_STEP_SUMMARY", "")
 		simrun(t, cli.ExitPass, campaign+flags, hint)
 	}
+	simrun(t, cli.ExitPass, campaign, "--cluster . campaign mixed\n", "all pass, but the servers of cluster.toml did not run")
 	simrun(t, cli.ExitPass, "run calm", hint)
 	simrun(t, cli.ExitUsage, campaign+" --faults kill", "--faults needs a cluster.toml: name it with --cluster")
 	for _, name := range []string{"powerloss", "measure", "mutants"} {

@@ -55,7 +55,9 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string, last 
 		if ended+left > 0 {
 			text += fmt.Sprintf("; tests run to their end: %d", ended)
 		}
-		if left > 0 {
+		if left > 0 && s.Stopped {
+			text += fmt.Sprintf("; cut short by the failure or by -failfast: %d", left)
+		} else if left > 0 {
 			text += fmt.Sprintf(" of %d", ended+left)
 		}
 		r.print(w, p, fmt.Sprintf("%s  %s  %s\n%s", word, p.Package.Name, text, p.left))

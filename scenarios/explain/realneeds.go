@@ -46,7 +46,9 @@ func (h *history) realNeeds() (all []string) {
 		all = append(all, h.capital(text)+".")
 	}
 	all = append(all, h.sentences(h.settings(), "setting")...)
-	timings := linesOf(&h.Summary, sim.ClassTiming)
+	timings := slices.DeleteFunc(linesOf(&h.Summary, sim.ClassTiming), func(line record.Event) bool {
+		return line.Str("name") == "search" // the version of the search is not a condition of the servers
+	})
 	for len(timings) > 0 {
 		first, before := timings[0], len(timings)
 		timings = slices.DeleteFunc(timings, func(e record.Event) bool { return e.Str("name") == first.Str("name") })

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -326,11 +327,15 @@ func commands(list []campaign.Command) string {
 	return strings.TrimRight(b.String(), "\n")
 }
 
-// goTest returns the command that runs one test of the current package.
+// goTest returns the command that runs one test of the current package. Below the root of the module it has the
+// import path, which works in each folder.
 func goTest(name string) string {
 	pkg := "."
 	if _, rel, ok := module(); ok && rel != "./." {
 		pkg = rel
+		if info, ok := debug.ReadBuildInfo(); ok && info.Main.Path != "" {
+			pkg = info.Main.Path + strings.TrimPrefix(rel, ".")
+		}
 	}
 	return "go test " + pkg + " -run '" + name + "$'"
 }

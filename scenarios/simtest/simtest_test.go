@@ -78,7 +78,7 @@ func TestViolationsAreReported(t *testing.T) {
 	}
 	for _, part := range []string{
 		"canary seed 1: ", "simrun replay " + files[0], "simrun replay " + files[0] + " --trace",
-		"go test ./scenarios/simtest -run 'TestViolationsAreReported$' -sim.replay=" + files[0],
+		"go test raftsim/scenarios/simtest -run 'TestViolationsAreReported$' -sim.replay=" + files[0],
 	} {
 		if !strings.Contains(problems[0], part) {
 			t.Errorf("the report lacks %q:\n%s", part, problems[0])

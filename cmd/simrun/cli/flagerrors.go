@@ -26,6 +26,9 @@ func flagError(cmd *cobra.Command, err error) error {
 		text = fmt.Sprintf("--%s needs a value", missing.GetFlag().Name)
 	case errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() != "":
 		text = "unknown flag: -" + unknown.GetSpecifiedName()
+		if name := withOneDash(cmd, unknown.GetSpecifiedShortnames()); name != "" {
+			text = fmt.Sprintf("-%[1]s needs two dashes: write --%[1]s", name)
+		}
 	case errors.As(err, &unknown):
 		var names []string
 		cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
@@ -34,6 +37,18 @@ func flagError(cmd *cobra.Command, err error) error {
 		}
 	}
 	return fmt.Errorf("%s (see %s --help)", text, cmd.CommandPath())
+}
+
+// withOneDash returns the long flag that the parser has taken for a group of letters, or "". rest lacks a first letter
+// that is a flag of its own, as in -verbose.
+func withOneDash(cmd *cobra.Command, rest string) (name string) {
+	rest, _, _ = strings.Cut(rest, "=")
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if f.Name == rest || f.Name[1:] == rest && cmd.Flags().ShorthandLookup(f.Name[:1]) != nil {
+			name = f.Name
+		}
+	})
+	return name
 }
 
 // allowedValue says which values the flag takes.

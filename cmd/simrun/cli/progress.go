@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -109,6 +110,9 @@ func progressLine(p campaign.Progress, limit time.Duration, width int) string {
 	}
 	if p.Runs == 0 { // the speed is unknown
 		texts = texts[1:]
+	}
+	if p.Total > 0 && p.Runs >= p.Total && p.Violations > 0 {
+		texts = slices.Insert(texts, 0, fmt.Sprintf("%s: %s runs, %s; confirming them with further runs", clock, runs, violations))
 	}
 	if p.Shrinking > 0 {
 		kinds, most := counted(uint64(p.Shrinking), "kind"), (p.ShrinkMost + time.Second - 1).Truncate(time.Second).String()

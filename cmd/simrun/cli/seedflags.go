@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -37,6 +38,13 @@ func typedSeedFlag(cmd *cobra.Command) (typed string, err error) {
 		}
 	}
 	return typed, nil
+}
+
+// seedLooksLikeCount reports whether --seeds has one number, which the user may have meant as the number of seeds.
+func (f *campaignFlags) seedLooksLikeCount() bool {
+	const largestCount = 1_000_000
+	n, _ := strconv.Atoi(f.seeds) // 0 for a range
+	return f.typed == "seeds" && n > 1 && n <= largestCount
 }
 
 // oneSeed reads the seed of a command that takes one.

@@ -47,6 +47,12 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	if n := olderFiles(f.out, s); n > 0 && f.night == nil {
 		sum.Lines = append(sum.Lines, counted(n, "older seed file")+": "+a.program()+" replay "+campaign.Quoted(f.out))
 	}
+	if sum.Passed && sum.Evidence == nil {
+		addPlainPass(sum, s)
+	}
+	if sum.Passed && f.seedLooksLikeCount() {
+		sum.Lines = append(sum.Lines, fmt.Sprintf("--seeds %[1]s is one seed; for %[1]s seeds, write --seeds 1-%[1]s", f.seeds))
+	}
 	if !a.verbose {
 		a.addBriefNotes(sum, s, silent, f)
 	} else {
@@ -67,6 +73,10 @@ func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary 
 		Subject: a.tested(s.Scenarios...), Evidence: evidenceOf(s), SelfCheck: f.control, Next: a.folded(a.nextCommand(s, f)),
 		Verdict: a.verdictLines(a.campaignWords(s, f)), Passed: a.code == ExitPass, Failed: s.Verdicts[scenarios.Violation] > 0,
 		Origin: a.originWords(s.Scenarios...),
+	}
+	if sum.Passed && a.subject.Unused != "" {
+		sum.Next = a.program() + " --cluster . campaign mixed"
+		sum.Verdict = a.verdictLines(a.campaignWords(s, f) + ", but the servers of cluster.toml did not run")
 	}
 	for _, finding := range entriesOf(s) {
 		line := finding.ranked()

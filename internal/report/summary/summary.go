@@ -23,6 +23,8 @@ type Summary struct {
 	Evidence   *evidence.Verdict // nil for Raft cores
 	SelfCheck  *evidence.Control // nil without such a run
 	Facts      []string          // what else was tested
+	Faults     []string          // of a pass of Raft: the families that took effect
+	Checked    string            // of such a pass
 	Exemptions checker.Exemptions
 	Unchecked  []string // what else was not checked
 
@@ -86,6 +88,8 @@ func (s *Summary) inWidth(width int) string {
 	}
 	p.paragraph("origin: ", s.Origin)
 	p.paragraph("tested: ", s.tested()...)
+	p.paragraph("faults: ", strings.Join(s.Faults, ", "))
+	p.paragraph("checked: ", s.Checked)
 	p.paragraph("not checked: ", s.unchecked()...)
 	for _, problem := range s.problems() {
 		p.line(problem) // it may have a flag to copy

@@ -65,9 +65,10 @@ func uncheckedInC(c *evidence.Counts) []string {
 	return items
 }
 
-// exempt names each exemption.
+// exempt puts the exemptions into plain words. Verbose reports and JSON have their names.
 func (s *Summary) exempt() (items []string) {
-	var byDesign, ofLiveness []string
+	var byDesign []string
+	hasLiveness := false
 	for e := range s.Exemptions.All() {
 		switch {
 		case e == checker.ExemptOnlyAfterFaults && s.Evidence != nil:
@@ -76,13 +77,17 @@ func (s *Summary) exempt() (items []string) {
 		case s.Evidence != nil:
 			items = append(items, "in some runs, "+e.Subject()+" ("+e.Reason()+")")
 		case slices.Contains(liveness, e):
-			ofLiveness = append(ofLiveness, e.String())
+			hasLiveness = true
+		case e == checker.ExemptBrokenClocks:
+			items = append(items, "rules about time in runs with extreme clock skew")
+		case e == checker.ExemptVoidLeases:
+			items = append(items, "lease reads in runs with extreme clock skew or a stopped clock")
 		default:
-			items = append(items, e.Subject()+" ("+e.String()+")")
+			items = append(items, e.Subject()+" ("+e.Reason()+")")
 		}
 	}
-	if len(ofLiveness) > 0 {
-		items = append(items, "liveness in parts of some runs (-v explains: "+strings.Join(ofLiveness, ", ")+")")
+	if hasLiveness {
+		items = append(items, "progress in parts of some runs (-v says why)")
 	}
 	if len(byDesign) > 0 {
 		items = append(items, "exempt by design: "+strings.Join(byDesign, ", "))

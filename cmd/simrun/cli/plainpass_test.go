@@ -1,0 +1,24 @@
+package cli
+
+import (
+	"testing"
+
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+)
+
+func TestFaultFamiliesNameCounters(t *testing.T) {
+	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	all, _ := campaign.ListCounters(cat)
+	counts := countMap(all)
+	for _, family := range faultFamilies {
+		for _, name := range family.counters {
+			if _, exists := counts[name]; !exists {
+				t.Errorf("%s: there is no counter %s", family.words, name)
+			}
+		}
+	}
+}
