@@ -389,6 +389,7 @@ func (c *collector) sum(r result) {
 		}
 	}
 	k, _ := c.team.at(r.index)
+	res.Evidence.Outage.Scenario, res.Evidence.Outage.Seed = run.Scenario, run.Seed
 	s.Totals[k].Add(res)
 	countKnown(s.Known, run.Scenario, res)
 	s.countHidden(run, res)

@@ -93,6 +93,7 @@ func (w *World) addCounts(o *Outcome) {
 	struck := w.stage.Engine.Counts()
 	struck.Add(w.stage.Hazards.Counts())
 	o.Counts = w.watch.Counts(watch.RunCounts{Network: w.stage.Network.Stats(), Faults: struck, Operations: w.session.Operations()})
+	o.Evidence.Outage = w.outages.meter.Longest(int64(o.End))
 	o.Fates, o.Recorded, o.Hits = w.stage.Disturbances(&w.setup)
 	o.Untried, o.Exemptions, o.Unanswered = w.untried, w.watch.Exemptions(), w.unanswered()
 }

@@ -31,6 +31,7 @@ type World struct {
 	watcher          watch.Watcher
 	disks            ledger.Ledger // finds damage that no server could notice
 	session          workload.Session
+	outages          outageSession
 	applicationError *workload.ApplicationError // the application failed, so the run has no outcome
 	abilities        server.Abilities           // of the cores
 	untried          Untried
@@ -100,6 +101,7 @@ func (w *World) reset(v *sim.Vocabulary, c Config) error {
 	c.Network.Observer, _ = c.Tracer.(network.Observer)
 	w.session, c.Tracer = w.watch.WrapForStory(w.session, c.Tracer)
 	w.session = watch.MeterSession(w.session, c.Meter, w.stage.Kernel.Now)
+	w.outages = outageSession{Session: w.session, kernel: &w.stage.Kernel}
 	c.Network.Overdue = c.Raft.HeartbeatInterval
 	if c.Network.Checksum == nil {
 		c.Network.Checksum = checksum{}
@@ -187,7 +189,7 @@ func (w *World) addClients() error {
 		w.setRoutes(&cfg)
 		proc := stage.ClientBase + sim.ProcID(i+1)
 		kinds := workload.EventKinds{Message: stage.EventMessage, Timer: stage.EventTimer, Final: stage.EventLastOperations}
-		if err := w.clients[i].Reset(&w.stage.Kernel, &w.stage.Network, w.session, proc, cfg, w.config.Pace, kinds, msgRequest); err != nil {
+		if err := w.clients[i].Reset(&w.stage.Kernel, &w.stage.Network, &w.outages, proc, cfg, w.config.Pace, kinds, msgRequest); err != nil {
 			return err
 		}
 		if cfg.Refresh > 0 {

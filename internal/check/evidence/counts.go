@@ -12,6 +12,9 @@ type Counts struct {
 	WithC      uint64 `json:"runs_with_c,omitempty"`
 	WithBinary uint64 `json:"runs_with_binary,omitempty"`
 
+	// Outage is the longest one. Runs of Raft cores have it too.
+	Outage Outage `json:"longest_outage,omitzero"`
+
 	// These count runs of real servers.
 	Runs        uint64 `json:"runs,omitempty"`
 	ManyServers uint64 `json:"runs_of_several_servers,omitempty"`
@@ -161,6 +164,7 @@ func (c *Counts) HadFaults() bool { return c.Struck+c.Disturbed > 0 }
 func (c *Counts) Add(other *Counts) {
 	c.addUnreached(other)
 	c.Snapshots.add(&other.Snapshots)
+	c.Outage.Keep(other.Outage)
 	c.WithRace += other.WithRace
 	c.WithC += other.WithC
 	c.WithBinary += other.WithBinary

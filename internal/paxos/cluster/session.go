@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/run/kind"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios/stage"
@@ -21,6 +22,7 @@ type session struct {
 	clients []progress // by id
 	put     int64
 	gets    []int64 // by key
+	outages evidence.OutageMeter
 }
 
 type progress struct {
@@ -35,7 +37,7 @@ func (s *session) reset(w *World) error {
 	if s.Session == nil {
 		s.Session, s.put = workload.KV{}.NewSession(), choiceOf("put k0")
 	}
-	s.world = w
+	s.world, s.outages = w, evidence.OutageMeter{}
 	for key := len(s.gets); key < w.config.Plan.Keys; key++ {
 		s.gets = append(s.gets, choiceOf(fmt.Sprint("get k", key)))
 	}
@@ -94,6 +96,7 @@ func (s *session) finished(client uint64) bool {
 // Invoke implements workload.Session.
 func (s *session) Invoke(client, seq uint64, choice int64, step uint64, dst []byte) ([]byte, error) {
 	s.clients[client].choice = choice
+	s.outages.Begin(int64(s.world.stage.Kernel.Now()))
 	if w := s.world; w.told() {
 		what, key := s.what(client), s.Session.(interface{ KeyName(int64) string }).KeyName(choice)
 		w.tell(procOf(client), kind.Invoked, fmt.Sprintf("begins c%d#%d %s", client, seq, what), "number", seq, "what", what, "key", key)
@@ -107,6 +110,7 @@ func (s *session) Complete(client, seq, step, version uint64, result []byte) err
 	if *at(&p.versions, int(seq)) = uint32(version) + 1; p.final {
 		p.answers++
 	}
+	s.outages.End(int64(s.world.stage.Kernel.Now()), true)
 	err := s.Session.Complete(client, seq, step, 0, result)
 	if w := s.world; w.told() {
 		answer := string(s.Session.(watch.Answerer).Answer(nil, client, seq))
@@ -124,6 +128,7 @@ func (s *session) Abandon(client, seq, step uint64) {
 	if w := s.world; w.told() {
 		w.tell(procOf(client), kind.Abandoned, fmt.Sprintf("gives up c%d#%d %s: the outcome is unknown", client, seq, s.what(client)), "number", seq)
 	}
+	s.outages.End(int64(s.world.stage.Kernel.Now()), false)
 	s.Session.Abandon(client, seq, step)
 }
 

@@ -182,6 +182,7 @@ func (w *World) conclude() *world.Outcome {
 		cl.FoldState(k.Digest())
 	}
 	o.Digest = k.Digest().Sum()
+	o.Evidence.Outage = w.session.outages.Longest(int64(o.End))
 	o.Counts.Operations, o.Counts.Network, o.Counts.Faults = w.session.Operations(), w.stage.Network.Stats(), w.stage.Engine.Counts()
 	o.Counts.Faults.Add(w.stage.Hazards.Counts())
 	o.Fates, o.Recorded, o.Hits = w.stage.Disturbances(&w.setup)

@@ -42,6 +42,12 @@ func (o *Outline) markdownParts(links bool) (parts []string) {
 		add("- %s\n", campaign.Markdown(why.Text))
 	}
 	addLists(o.Causes)
+	if o.Availability != "" {
+		add("\n### Availability\n\n%s\n", campaign.Markdown(o.Availability))
+	}
+	if o.ViewOutage != "" {
+		add("\n%s", fenced("sh", []string{o.ViewOutage}))
+	}
 	for _, g := range o.Groups {
 		add("\n### %s\n\n", g.Title)
 		for _, c := range g.Cards {

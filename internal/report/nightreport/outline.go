@@ -26,6 +26,9 @@ type Outline struct {
 	Groups  []Group // findings by state
 	Lists   []List
 	Nights  []Night
+
+	Availability string // the share of operations that succeeded, and the longest outage; may be ""
+	ViewOutage   string // the command that shows that outage, or ""
 }
 
 // Headline returns the verdict and its reasons as one line.
@@ -59,6 +62,9 @@ func (r *Report) Outline() *Outline {
 		return o
 	case !r.Green:
 		o.Title, o.Why = "Night "+name(r.Night)+" is not green", r.why()
+	}
+	if a := r.Availability; a != nil {
+		o.Availability, o.ViewOutage = a.words(), a.View
 	}
 	for i := range o.Nights {
 		o.Nights[i].Name = name(o.Nights[i].Name)

@@ -41,6 +41,8 @@ type Report struct {
 	// These are of the runs of real servers or of Go tests in the night.
 	Evidence *evidence.Verdict `json:"evidence,omitempty"`
 	Control  *evidence.Control `json:"control,omitempty"`
+	// Availability is nil if the night has no operations of clients.
+	Availability *Availability `json:"availability,omitempty"`
 	// Also has the violations that runs had only besides the one for which they count, with the numbers of those runs.
 	Also    map[string]uint64 `json:"also,omitempty"`
 	Entries []Entry           `json:"known"`
@@ -179,6 +181,7 @@ func New(h *store.History, p Place) *Report {
 	if r.Evidence != nil {
 		r.Evidence.Sentence += sinceLastNew(r.Nights)
 	}
+	r.Availability = availability(last, p)
 	r.Also = maps.Clone(last.Tally.Also)
 	for _, s := range last.Tally.Sightings {
 		delete(r.Also, s.Identity)

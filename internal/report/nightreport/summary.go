@@ -26,6 +26,12 @@ func (r *Report) Summary(o *Outline, details func(parts []string) string) *summa
 	for _, l := range slices.Concat(r.setupLines(), o.Reasons) {
 		s.Notes = append(s.Notes, l.Text)
 	}
+	if o.Availability != "" {
+		s.Notes = append(s.Notes, o.Availability)
+	}
+	if o.ViewOutage != "" {
+		s.Lines = append(s.Lines, "view it: "+o.ViewOutage)
+	}
 	var known []string
 	for _, f := range r.Findings {
 		wasSeen := f.State == store.New || f.State == store.Known

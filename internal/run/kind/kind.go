@@ -57,7 +57,7 @@ const (
 	Failed = "failed"
 	// Completed: a client has its answer. Values: number, answer (in the user's words), [server].
 	Completed = "completed"
-	// Abandoned: a client gives up, and the outcome is unknown. Values: number.
+	// Abandoned: a client gives up. Values: number, [failed] (1 if the operation had no effect; otherwise its outcome is unknown).
 	Abandoned = "abandoned"
 	// Waits: at a standstill, the process waits for another one. Values: for (a process; "" if it is
 	// not known), [since] (a time), [stack]. The text says for what.

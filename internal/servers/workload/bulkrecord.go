@@ -11,10 +11,18 @@ import (
 
 // The record has the few bulk writes outside of bursts, so that explain can follow a lost one. The story has none of them.
 
-// recordWrite adds the beginning or the end of a client's write.
+// recordWrite adds the beginning or the end of a client's write to the outages and to the record.
 func (ch *bulkCheck) recordWrite(c *bulkClient) {
+	switch {
+	case c.op.isInBurst || c.op.client >= FirstBulkClient+FewBulkClients:
+		return
+	case c.task != noTask:
+		ch.outages.Begin(int64(ch.now()))
+	default:
+		ch.outages.End(int64(ch.now()), c.op.outcome == answered)
+	}
 	e := ch.config.Run.Events
-	if e == nil || c.op.isInBurst || c.op.client >= FirstBulkClient+FewBulkClients {
+	if e == nil {
 		return
 	}
 	o := ch.whole(c.key, c.op)
@@ -24,7 +32,7 @@ func (ch *bulkCheck) recordWrite(c *bulkClient) {
 	case o.outcome == answered:
 		e.Add(who, kind.Completed, "has the response to "+o.name()+": ok", "number", o.Number, "answer", "ok", "server", stage.NameOf(c.server))
 	default:
-		e.Add(who, kind.Abandoned, "gives up "+o.name(), "number", o.Number)
+		e.Add(who, kind.Abandoned, "gives up "+o.name(), "number", o.Number, "failed", o.outcome == failed)
 	}
 }
 

@@ -221,6 +221,7 @@ func (c *client) begin() *op {
 	c.current, c.planned = o, false
 	w.history = append(w.history, o)
 	w.counts.operations.Invoked++
+	w.outages.Begin(int64(w.now()))
 	if w.listens() {
 		o.invoked = w.note(c.proc, kind.Invoked, fmt.Sprintf("begins %s at %s: %s", o.name(), o.Server, o.what()), "number", o.Number, "what", o.what(), "key", o.Key)
 	}
@@ -253,6 +254,7 @@ func (c *client) complete(m *message) {
 	w.noteOnce(o)
 	w.noteVolley(o)
 	w.counts.operations.Completed++
+	w.outages.End(int64(w.now()), true)
 	w.noteRecent(c.next)
 	for _, ch := range w.checks {
 		ch.end(c, o, m)
@@ -296,6 +298,7 @@ func (c *client) abandon(how outcome, m *message) {
 		c.failedAt = c.next.server
 	}
 	w.counts.operations.Abandoned++
+	w.outages.End(int64(w.now()), false)
 	means := "its outcome is unknown"
 	if how == failed {
 		w.events++
@@ -319,7 +322,7 @@ func (c *client) abandon(how outcome, m *message) {
 		}
 		w.note(c.proc, kind.Failed, fmt.Sprintf("gets an error for %s at %s: %.200s", o.name(), o.endedAt, reason), values...)
 		w.keepWhole(o, m)
-		w.note(c.proc, kind.Abandoned, fmt.Sprintf("gives up %s: %s", o.name(), means), "number", o.Number)
+		w.note(c.proc, kind.Abandoned, fmt.Sprintf("gives up %s: %s", o.name(), means), "number", o.Number, "failed", how == failed)
 	}
 	for _, ch := range w.checks {
 		ch.end(c, o, m)

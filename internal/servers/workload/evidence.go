@@ -51,6 +51,7 @@ func (w *Workload) AddEvidence(c *evidence.Counts) {
 		}
 	}
 	c.CalmError, c.ReadBack = calmErrors.commonest(), w.readBack()
+	c.Outage = w.outages.Longest(int64(w.now()))
 	c.WithLoss = evidence.One(w.foundLoss)
 	c.OperatorError = w.operatorErrors.commonest()
 	for i, k := range checkKinds() {

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/recorded"
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/leases"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -25,6 +26,7 @@ type runState struct {
 	once        []onceKey
 	involved    []involved // the newest last
 	counts      counts
+	outages     evidence.OutageMeter // of the operations that a record has
 
 	serves    bool
 	final     bool
