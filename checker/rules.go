@@ -130,7 +130,7 @@ var rules = [...]row{
 		"A server compacts only entries that it has applied; it compacted one that it had not (paper §7)."},
 
 	{Linearizability, "not-linearizable", byEffect,
-		"One order of the operations explains every response and respects real time; no order does both (paper §8)."},
+		"The responses must fit an order of the operations that respects real time; these responses fit no such order (paper §8)."},
 	{Linearizability, "read-behind-commit", toAnswer,
 		"A linearizable read sees all that was committed when it was asked; it was answered from an older state (thesis §6.4)."},
 	{Linearizability, "read-confirmed-by-deposed-leader", toConfirmRead,
@@ -152,7 +152,7 @@ var rules = [...]row{
 	{Linearizability, "states-differ-at-index", byEffect,
 		"Reads of a key after the same log entry return the same state; two returned different ones."},
 	{Linearizability, "index-without-state", byEffect,
-		"One order of the commands explains every response and the log index that it names; no order does."},
+		"The responses and their log indexes must fit an order of the commands; these responses fit no order."},
 	{Linearizability, "out-of-contract", byEffect,
 		"Lease reads are linearizable while clocks keep their bound; the clocks did not, so this wrong response is reported but is not a violation (thesis §6.4.1)."},
 

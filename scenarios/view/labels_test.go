@@ -20,6 +20,11 @@ const overlaps = `[...document.querySelectorAll("svg.diagram > g:first-of-type, 
 		.map((b) => a.words + " covers " + b.words));
 }).join("; ")`
 
+// onLanes is a script that lists the words and letters of the diagram that cover the lane of a server.
+const onLanes = `[...document.querySelectorAll(".diagram :is(.operation-text, .life-text, .letter)")].filter((text) =>
+	[...text.y.baseVal].some(({ value }) => [...panes[0].diagram.lanes.values()].some((lane) => lane.server && Math.abs(value - 3 - lane.y) < 9)))
+	.map((text) => text.textContent + " covers a lane").join("; ")`
+
 func TestLabelsDoNotOverlap(t *testing.T) {
 	for _, name := range []string{"etcd-shrunk", "etcd-unshrunk", "answer"} {
 		t.Run(name, func(t *testing.T) {
@@ -27,7 +32,7 @@ func TestLabelsDoNotOverlap(t *testing.T) {
 			c := play(t, rec)
 			check := func(when string) {
 				c.Run("draw()")
-				if got := c.Run(overlaps); got != "" {
+				if got := c.Run(overlaps) + c.Run(onLanes); got != "" {
 					t.Errorf("%s: %s", when, got)
 				}
 			}

@@ -33,7 +33,7 @@ var files embed.FS
 
 // The scripts of the page, in their order.
 var scripts = []string{
-	"draw.js", "run.js", "ring.js", "logs.js", "servers.js", "diagram.js", "overview.js", "list.js", "cause.js",
+	"draw.js", "run.js", "ring.js", "logs.js", "servers.js", "diagram.js", "overview.js", "latency.js", "list.js", "cause.js",
 	"simulator.js", "links.js", "details.js", "whatif.js", "controls.js", "main.js",
 }
 

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
@@ -14,6 +15,7 @@ import (
 // reel turns the events of a record into the rows that a page draws, and sends them in portions:
 //
 //	now       the run has come so far
+//	outage    the longest one so far: {from, to, length}
 //	messages  [sent, arrives, from, to, type, key, fate, content, step]; arrives is -1 if it never does
 //	states    [number, time, process, text, values]; values has what differs from the last state, and null for what is gone
 //	events    [number, time, process, text, values, kind, step]: all other events but steps
@@ -28,6 +30,7 @@ type reel struct {
 	state                    map[string][]record.Value
 	messages, states, events rows
 	portions                 int
+	outages                  evidence.OutageMeter
 }
 
 // flight is a message that is under way.
@@ -52,6 +55,12 @@ func newReel(id int, send func(string)) *reel {
 
 func (r *reel) add(e *record.Event) {
 	r.now = e.At
+	switch e.Kind {
+	case kind.Invoked:
+		r.outages.Begin(int64(e.At))
+	case kind.Completed, kind.Abandoned:
+		r.outages.End(int64(e.At), e.Kind == kind.Completed)
+	}
 	switch e.Kind {
 	case kind.Step:
 	case kind.Sent:
@@ -132,6 +141,8 @@ func same(a, b any) bool {
 func (r *reel) portion() {
 	r.portions++
 	b := fmt.Appendf(nil, `{"id":%d,"part":{"now":%d`, r.id, int64(r.now))
+	outage := r.outages.Longest(int64(r.now))
+	b = fmt.Appendf(b, `,"outage":{"from":%d,"to":%d,"length":%d}`, outage.From, outage.To, outage.Length)
 	b = r.messages.appendTo(append(b, `,"messages":`...))
 	b = r.states.appendTo(append(b, `,"states":`...))
 	b = r.events.appendTo(append(b, `,"events":`...))
@@ -148,8 +159,19 @@ func (r *reel) finish() {
 
 // replay sends all events of a record.
 func (r *reel) replay(rec *record.Record) {
-	for i := range rec.Events {
-		r.add(&rec.Events[i])
+	type operation struct {
+		client string
+		number int64
+	}
+	failed := make(map[operation]bool) // older records say this only in their accounts
+	for _, a := range rec.Accounts {
+		failed[operation{fmt.Sprint("c", a.Client), int64(a.Seq)}] = a.Failed
+	}
+	for _, e := range rec.Events {
+		if e.Kind == kind.Abandoned && failed[operation{e.Proc, e.Int("number")}] {
+			e.Values = append(slices.Clip(e.Values), record.Value{Name: "failed", Is: int64(1)})
+		}
+		r.add(&e)
 	}
 	r.finish()
 }

@@ -34,6 +34,7 @@ for (const [id, action] of Object.entries(ACTIONS)) $(id).addEventListener("clic
 $("slider").addEventListener("input", () => jump(($("slider").value / 1e6) * shown().now));
 $("marks").addEventListener("click", (e) => jump(timeInOverview(shown(), e)));
 $("span").addEventListener("change", () => { stretch = null; redraw(); });
+$("latency").addEventListener("toggle", () => redraw());
 $("whatif").addEventListener("toggle", () => {
   draw();
   if ($("whatif").open) $("whatif").scrollIntoView({ block: "nearest" });

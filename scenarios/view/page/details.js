@@ -21,6 +21,7 @@ function aboutClient({ client, operation }, run, time) {
   const o = operation || run.operation(client, time);
   if (!o) return [`${client} at ${seconds(time)}`, html("p", {}, "It has not begun an operation yet.")];
   const end = { completed: `It gets the response${o.server ? " from " + o.server : ""} at ${seconds(o.end)}.`,
+    failed: `It fails at ${seconds(o.end)}, and has no effect.`,
     abandoned: `It gives up at ${seconds(o.end)}, and does not know the outcome.`, open: "It gets no response." }[o.outcome];
   const failed = run.told.filter((e) => e.kind === "failed" && e.proc === client && asText(e.values.number) === o.number);
   return [`${client}, operation ${o.number}`, html("p", {}, html("code", {}, clipped(inShort(o), LIST.letters))), html("p", {}, `It begins at ${seconds(o.at)}. ${end}`),

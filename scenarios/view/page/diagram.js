@@ -2,7 +2,7 @@
 // lanes. The operations of a client are bars in its lane.
 "use strict";
 
-const DIAGRAM = { left: 44, top: 30, rows: 4, thin: 12, letter: 6.1 };
+const DIAGRAM = { left: 44, top: 30, rows: 4, thin: 12, letter: 6.1, boldLetter: 7.6, caption: 15, clear: 10 };
 
 // fittingStretch returns a stretch of time around a time that is not empty, and whose messages can be told
 // apart. lead is the part of it that lies before that time.
@@ -78,14 +78,16 @@ class Diagram {
   }
 
   // layOut gives each process its lane: { y, top, rows, bar }. If the room is too small, only the clients
-  // that matter keep bars with words. Servers share the room that the others leave.
+  // that matter keep bars with words. Servers share the room that the others leave. Each operation that the violation
+  // names has a line for its words above the lane of its client.
   layOut(run, picked) {
     const [servers, others] = [run.named("server"), [...run.named("other"), ...run.named("client")]];
     const rows = others.map((name) => Math.min(DIAGRAM.rows, 1 + (run.operations.get(name) || []).reduce((most, o) => Math.max(most, o.row), 0)));
     const sum = (list) => list.reduce((all, n) => all + n, 0);
-    const free = this.height - DIAGRAM.top - 4;
+    const named = run.contradicting();
+    const free = this.height - DIAGRAM.top - 4 - DIAGRAM.caption * named.length;
     const bar = Math.min(24, Math.floor((free - 28 * servers.length) / Math.max(1, sum(rows))));
-    const wide = new Set([picked?.client, ...run.contradicting().map((o) => o.client)]);
+    const wide = new Set([picked?.client, ...named.map((o) => o.client)]);
     const bars = others.map((name, i) => (bar >= 14 || wide.has(name) ? Math.max(bar, 16) : DIAGRAM.thin / rows[i]));
     const high = Math.min(130, Math.max(24, Math.floor((free - sum(bars.map((one, i) => one * rows[i]))) / Math.max(1, servers.length))));
     this.peers = run.messages.some((m) => servers.includes(m.from) && servers.includes(m.to)); // if not, the messages of clients matter
@@ -93,6 +95,7 @@ class Diagram {
     let top = DIAGRAM.top;
     for (const name of servers) this.lanes.set(name, { y: (top += high) - high / 2, server: true });
     others.forEach((name, i) => {
+      top += DIAGRAM.caption * named.filter((o) => o.client === name).length;
       this.lanes.set(name, { y: top + Math.max(bars[i], DIAGRAM.thin) / 2, top, rows: rows[i], bar: bars[i] });
       top += rows[i] * bars[i];
     });
@@ -152,8 +155,8 @@ class Diagram {
     this.labels.add(rank, look, text, places, (x, y) => this.texts.push(svg("text", { class: look, x, y }, text)));
   }
 
-  sign(rank, look, sign, x, y) {
-    this.labels.add(rank, look, sign, [[x, y]], () => this.signs.add(look, sign, x, y));
+  sign(rank, look, sign, places) {
+    this.labels.add(rank, look, sign, places, (x, y) => this.signs.add(look, sign, x, y));
   }
 
   // lane draws the life of a process: when it leads, is down, stands still, and has a cut link.
@@ -173,7 +176,7 @@ class Diagram {
       const begins = [Math.max(a, from), ...(run.ends.get(name) || []).map((e) => e.at).filter((at) => at > Math.max(a, from) && at < b)];
       begins.forEach((at, i) => {
         const text = state.leads && state.status === "up" ? "leads" + inTerm(state) : conditionOf(run, state, at);
-        if (this.x(begins[i + 1] ?? b) - this.x(at) > text.length * DIAGRAM.letter + 24) this.labelAt(RANK.life, "life-text" + (look.includes("is-leader") ? " on-colour " + termClass(state.term) : ""), [[this.x(at) + 14, y + 3.5]], text);
+        if (this.x(begins[i + 1] ?? b) - this.x(at) > text.length * DIAGRAM.letter + 24) this.labelAt(RANK.life, "life-text", [14, 32, 50].map((gap) => [this.x(at) + gap, y - 9]), text);
       });
     }
   }
@@ -211,9 +214,9 @@ class Diagram {
     if (withLetter && mark !== "faint") {
       const [letter, text] = typeOf(m);
       // Many messages begin or end at a leader, so the letter is at the other end.
-      const away = Math.min(0.5, 22 / (Math.abs(ey - ay) || 1));
-      const near = isAnswer(m) ? away : 1 - away;
-      this.sign(RANK.letter, "letter", letter, ax + (ex - ax) * near, ay + (ey - ay) * near + 3);
+      const parts = [22, 17, 12].map((gap) => Math.min(0.5, gap / (Math.abs(ey - ay) || 1))).map((away) => (isAnswer(m) ? away : 1 - away));
+      const isClear = (near) => [...this.lanes.values()].every((lane) => !lane.server || Math.abs(ay + (ey - ay) * near - lane.y) >= DIAGRAM.clear);
+      this.sign(RANK.letter, "letter", letter, parts.filter(isClear).map((near) => [ax + (ex - ax) * near, ay + (ey - ay) * near + 3]));
       this.used.set(...(isAnswer(m) ? ["a", "lower case: response"] : [letter, clipped(text, 40)]));
     }
     this.hits.push({ picks: { message: m }, text: `${words(m)}, ${seconds(m.sent)}`, from: [ax, ay], to: [ex, ey] });
@@ -241,22 +244,11 @@ class Diagram {
       const y = top + high / 2 + 3.7;
       if (contradicts) {
         const text = clipped(inShort(o) + (o.server ? ", from " + o.server : ""), 60);
-        // The words are in the bar, or where they cover no other one: behind it, before it, or above all clients.
-        const long = (name.length + 2 + text.length) * 7.6;
-        const last = all.slice(0, i).findLast(inRow);
-        const before = left - long - 6 > this.x(last?.end ?? from) && !marked.includes(last);
-        const place = long < wide ? [left + 4, y] : wide + long + 8 < letters * DIAGRAM.letter ? [left + wide + 6, y] : before ? [left - long - 6, y] : null;
         const words = `${name}: ${text}`;
-        this.labelAt(RANK.contradicts, "operation-text contradicts", [...(place ? [place] : []), ...this.above(words, left + wide + 6)], words);
+        const x = Math.max(0, Math.min(left + 6, this.x(to) - words.length * DIAGRAM.boldLetter));
+        this.labelAt(RANK.contradicts, "operation-text contradicts", marked.map((_, line) => [x, lane.top - 4 - DIAGRAM.caption * line]), words);
       } else if (letters >= 6 && lane.bar > DIAGRAM.thin && !quiet) this.label("operation-text", left + 3, y, clipped(inShort(o), Math.min(letters, 60)));
     });
-  }
-
-  // above returns the places for the words of an operation above the lanes of the clients, the lowest first.
-  above(text, near) {
-    const left = Math.max(0, Math.min(near, this.width - DIAGRAM.left - text.length * 7.6));
-    const lowest = [...this.lanes.values()].find((lane) => !lane.server).top - 4;
-    return Array.from({ length: Math.max(1, Math.floor((lowest - DIAGRAM.top) / 15)) }, (_, i) => [left, lowest - 15 * i]);
   }
 
   moment(moment) {
@@ -269,7 +261,7 @@ class Diagram {
       this.used.set("moment", "event");
     } else {
       const [sign, text] = { fault: ["\u25bc", "fault"], violation: ["\u2716", "broken rule"], situation: ["\u25cb", "rare situation"] }[moment.look];
-      this.sign(RANK[moment.look] ?? RANK.sign, "sign " + moment.look, sign, x, y + (moment.look === "violation" ? 8 : 5));
+      this.sign(RANK[moment.look] ?? RANK.sign, "sign " + moment.look, sign, [[x, y + (moment.look === "violation" ? 8 : 5)]]);
       this.used.set(sign, text);
     }
     this.hits.push({ at: moment.at, text: `${moment.proc} ${moment.text}`, from: [x, y], to: [x, y] });

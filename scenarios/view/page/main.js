@@ -20,6 +20,7 @@ let simulator = null;
 
 const whatIf = new WhatIf(addChange);
 const [eventList, lineList] = [new List($("happens"), jump), new List($("printed"), jump)];
+const latencyPlot = new LatencyPlot(pick, jump);
 const sizes = new ResizeObserver(() => redraw());
 
 // shown is the run whose events are listed.
@@ -37,6 +38,7 @@ function nameRule(broken, kept = false) {
   $("rule").hidden = !broken && !kept;
   $("rule").className = kept ? "kept" : "";
   $("rule").textContent = $("rule").title = broken ? "\u2716 " + broken.signature : kept ? "\u2714 No rule is broken" : "";
+  if (broken?.promise) $("rule").title += "\n" + broken.promise;
 }
 
 // headingOf returns the first line above one of two runs.
@@ -126,10 +128,10 @@ function conclude(run) {
   $("notice").textContent = `The run is too long for its record, which leaves out ${d.dropped} events. It has all events from ${seconds(d.wholeFrom, 3)} to ${seconds(d.wholeUntil, 3)}.`;
   nameRule(b, run === changed && d.verdict === "pass");
   const sentence = (line) => line[0].toUpperCase() + line.slice(1) + ".";
-  const rule = b?.signature.endsWith("/own-judge") ? clipped(b.detail, 250) : b?.promise; // only that judge knows its promises
-  let text = b ? `${b.proc || "The run"} ${run.roles.get(b.proc) === "client" ? "shows a broken rule" : "broke a rule"} at ${seconds(b.at)}${rule ? ": " + rule : "."}`
+  const violation = b && clipped(b.detail || b.promise, LIST.letters);
+  let text = b ? `${b.proc || "The run"} ${run.roles.get(b.proc) === "client" ? "shows a broken rule" : "broke a rule"} at ${seconds(b.at)}${violation ? ": " + violation : "."}`
     : d.verdict === "pass" ? ["No rule is broken.", ...(d.notJudged ?? []).map(sentence)].join(" ") : "Undecided: " + d.undecided;
-  if (run.why?.stopped) text += ` The responses stopped at ${seconds(run.why.stopped)}.`;
+  if (run.why?.stopped) text = `The responses stopped at ${seconds(run.why.stopped)}. ${text}`;
   if (run === changed) {
     text = (d.differs < 0 ? "The changes change nothing. " : `The runs differ from ${seconds(d.differs)} on. `) + text;
     const news = before[1] ? d.new : d.differs; // what the last of several changes has changed
@@ -244,6 +246,7 @@ function draw() {
   [$("loading").hidden, $("panes").hidden] = [!waits, !!waits];
   if (waits) return;
   $("printed").hidden = run.lines.length === 0;
+  latencyPlot.draw(run, time);
   const listsToo = !playing || frame - listed >= 150; // a list that changes with each frame cannot be read
   if (listsToo) drawSide(run);
   for (const part of [eventList, lineList, ...panes.flatMap((p) => [p.servers, p.diagram])]) part.measure();

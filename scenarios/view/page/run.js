@@ -44,13 +44,14 @@ class Run {
     this.elections = [];
     this.commits = []; // each time at which more was committed than ever before
     this.hasLogs = false; // of entries
-    this.done = this.why = null;
+    this.done = this.why = this.outage = null;
     this.past = new Set(); // steps in the causal past of the violation
     this.contradicted = new Set(); // numbers of events
   }
 
   add(part) {
     this.now = part.now;
+    this.outage = part.outage;
     for (const row of part.states) this.addState(row);
     for (const row of part.events) this.addEvent(row);
     for (const row of part.messages) this.addMessage(row);
@@ -116,7 +117,7 @@ class Run {
       if (!this.roles.has(e.proc)) this.roles.set(e.proc, "client");
     } else if (pending.has(number)) {
       const operation = pending.get(number);
-      Object.assign(operation, { end: e.at, outcome: e.kind, answer: asText(e.values.answer), server: asText(e.values.server) });
+      Object.assign(operation, { end: e.at, outcome: e.values.failed ? "failed" : e.kind, answer: asText(e.values.answer), server: asText(e.values.server) });
       operation.events.push(e.number);
       pending.delete(number);
     }
@@ -190,6 +191,12 @@ class Run {
   // cuts returns the processes that a process cannot reach at a time, and those that it cannot hear.
   cuts(name, time) {
     return newest(this.isolation.get(name), time) || { to: [], from: [] };
+  }
+
+  // longestOutage returns null if the run has no outage, or if the record has left out the events at its end.
+  longestOutage() {
+    const isCutOff = this.done?.dropped && this.outage?.to > this.done.wholeUntil;
+    return this.outage?.length > 0 && !isCutOff ? this.outage : null;
   }
 
   // contradicting returns the operations that the violation names.
