@@ -215,6 +215,7 @@ func TestShardsInOneStoreEqualTheWholeCampaign(t *testing.T) {
 	got, want := shared.history(), whole.history()
 	equal(t, "runs", want.Last().Tally.Total(), store.Runs{Passed: 49, Violated: 7, Inconclusive: 4})
 	equal(t, "tally", got.Last().Tally, want.Last().Tally)
+	equal(t, "the longest outage has a seed", got.Last().Tally.Evidence.Outage.Seed > 0, true)
 	equal(t, "verdict", got.Verdict(), want.Verdict())
 	equal(t, "skipped", len(got.Skipped), 0)
 }

@@ -31,7 +31,7 @@ func TestLatencyOfPassingRun(t *testing.T) {
 		case failed:
 			add(n*1e6, kind.Abandoned, n, record.Value{Name: "failed", Is: int64(1)})
 		default:
-			add(n*1e6, kind.Completed, n)
+			add(n*1e6+1e5, kind.Completed, n)
 		}
 	}
 	c := play(t, rec)
@@ -55,5 +55,5 @@ func TestLatencyOfOlderRecord(t *testing.T) {
 }
 
 func TestSubtitleStatesTheViolation(t *testing.T) {
-	play(t, saved(t, "answer")).Shows("#verdict", "k0 has no legal order once c1#24 returned")
+	play(t, saved(t, "answer")).Shows("#verdict", "no order of the operations explains c1 set k0 1099511627799 → ok; c1 get k0 → (empty)")
 }

@@ -40,12 +40,12 @@ type OutageMeter struct {
 
 // Begin notes that an operation begins.
 func (m *OutageMeter) Begin(now int64) {
-	switch pause := now - m.current.To; {
+	switch {
 	case m.waiting > 0:
 	case !m.isFailing:
 		m.current.From = now
-	case pause <= longestRetry:
-		m.pause = pause
+	default:
+		m.pause += now - m.current.To
 	}
 	m.advance(now)
 	m.waiting++
@@ -59,11 +59,21 @@ func (m *OutageMeter) End(now int64, hasSucceeded bool) {
 			m.longest = m.current
 		}
 		m.current, m.hasServed = Outage{From: now, To: now}, true
-	} else {
+	} else if m.pause <= longestRetry {
 		m.current.Length += m.pause
 	}
 	m.waiting = max(0, m.waiting-1) // a long record can lack the beginning
 	m.pause, m.isFailing = 0, !hasSucceeded
+}
+
+// Succeed is End for a client that can succeed without a server, such as an operator that restarts one. Such an
+// operation takes no time, and does not end an outage.
+func (m *OutageMeter) Succeed(began, now int64) {
+	if began == now {
+		m.waiting = max(0, m.waiting-1)
+		return
+	}
+	m.End(now, true)
 }
 
 // Longest returns the longest outage until now, which may still last.

@@ -7,7 +7,7 @@ import (
 )
 
 func TestOutageMeter(t *testing.T) {
-	// An operation begins at b, succeeds at s and fails at f. Each dot is half a second.
+	// An operation begins at b, succeeds at s and fails at f. At i, it succeeds without a server. Each dot is half a second.
 	const dot = int64(time.Second / 2)
 	for _, c := range []struct {
 		name, run        string
@@ -18,6 +18,7 @@ func TestOutageMeter(t *testing.T) {
 		{"another client is served", "bsb.bs..bs.s", 2, 1, 3},
 		{"quick failures", "bs.bf.bf..bf.bs", 3, 1, 5},
 		{"idle between failures", "bsb.f....b.f....", 2, 0, 6},
+		{"an operator", "bsbf.bi.bf", 2, 0, 2},
 		{"the start", "b....sb.s", 1, 4, 5},
 		{"never served", ".b.fb..", 3, 1, 4},
 		{"waiting at the end", "bsb.sb...", 3, 1, 4},
@@ -33,6 +34,8 @@ func TestOutageMeter(t *testing.T) {
 					now += dot
 				case 'b':
 					m.Begin(now)
+				case 'i':
+					m.Succeed(now, now)
 				default:
 					m.End(now, event == 's')
 				}

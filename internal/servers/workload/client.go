@@ -254,7 +254,7 @@ func (c *client) complete(m *message) {
 	w.noteOnce(o)
 	w.noteVolley(o)
 	w.counts.operations.Completed++
-	w.outages.End(int64(w.now()), true)
+	w.outages.Succeed(int64(o.began), int64(o.ended))
 	w.noteRecent(c.next)
 	for _, ch := range w.checks {
 		ch.end(c, o, m)

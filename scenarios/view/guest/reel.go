@@ -31,7 +31,15 @@ type reel struct {
 	messages, states, events rows
 	portions                 int
 	outages                  evidence.OutageMeter
+	began                    map[operation]sim.Time
 }
+
+type operation struct {
+	client string
+	number int64
+}
+
+func operationOf(e *record.Event) operation { return operation{e.Proc, e.Int("number")} }
 
 // flight is a message that is under way.
 type flight struct {
@@ -50,17 +58,12 @@ const (
 const contentShown = 200
 
 func newReel(id int, send func(string)) *reel {
-	return &reel{id: id, send: send, flying: make(map[uint64]flight), state: make(map[string][]record.Value)}
+	return &reel{id: id, send: send, flying: make(map[uint64]flight), state: make(map[string][]record.Value), began: make(map[operation]sim.Time)}
 }
 
 func (r *reel) add(e *record.Event) {
 	r.now = e.At
-	switch e.Kind {
-	case kind.Invoked:
-		r.outages.Begin(int64(e.At))
-	case kind.Completed, kind.Abandoned:
-		r.outages.End(int64(e.At), e.Kind == kind.Completed)
-	}
+	r.measure(e)
 	switch e.Kind {
 	case kind.Step:
 	case kind.Sent:
@@ -79,6 +82,19 @@ func (r *reel) add(e *record.Event) {
 	}
 	if size := len(r.events.b) + len(r.messages.b) + len(r.states.b); size > otherPortions || r.portions == 0 && size > firstPortion {
 		r.portion()
+	}
+}
+
+// measure finds the same outages in the events as a campaign finds in the run.
+func (r *reel) measure(e *record.Event) {
+	switch e.Kind {
+	case kind.Invoked:
+		r.began[operationOf(e)] = e.At
+		r.outages.Begin(int64(e.At))
+	case kind.Completed:
+		r.outages.Succeed(int64(r.began[operationOf(e)]), int64(e.At))
+	case kind.Abandoned:
+		r.outages.End(int64(e.At), false)
 	}
 }
 
@@ -159,16 +175,12 @@ func (r *reel) finish() {
 
 // replay sends all events of a record.
 func (r *reel) replay(rec *record.Record) {
-	type operation struct {
-		client string
-		number int64
-	}
 	failed := make(map[operation]bool) // older records say this only in their accounts
 	for _, a := range rec.Accounts {
 		failed[operation{fmt.Sprint("c", a.Client), int64(a.Seq)}] = a.Failed
 	}
 	for _, e := range rec.Events {
-		if e.Kind == kind.Abandoned && failed[operation{e.Proc, e.Int("number")}] {
+		if e.Kind == kind.Abandoned && failed[operationOf(&e)] {
 			e.Values = append(slices.Clip(e.Values), record.Value{Name: "failed", Is: int64(1)})
 		}
 		r.add(&e)

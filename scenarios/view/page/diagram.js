@@ -214,8 +214,8 @@ class Diagram {
     if (withLetter && mark !== "faint") {
       const [letter, text] = typeOf(m);
       // Many messages begin or end at a leader, so the letter is at the other end.
-      const parts = [22, 17, 12].map((gap) => Math.min(0.5, gap / (Math.abs(ey - ay) || 1))).map((away) => (isAnswer(m) ? away : 1 - away));
-      const isClear = (near) => [...this.lanes.values()].every((lane) => !lane.server || Math.abs(ay + (ey - ay) * near - lane.y) >= DIAGRAM.clear);
+      const parts = [22, 17, 12, 40, Infinity].map((gap) => Math.min(0.5, gap / (Math.abs(ey - ay) || 1))).map((away) => (isAnswer(m) ? away : 1 - away));
+      const isClear = (near) => [...this.lanes.values()].every((lane) => Math.abs(ay + (ey - ay) * near - lane.y) >= DIAGRAM.clear);
       this.sign(RANK.letter, "letter", letter, parts.filter(isClear).map((near) => [ax + (ex - ax) * near, ay + (ey - ay) * near + 3]));
       this.used.set(...(isAnswer(m) ? ["a", "lower case: response"] : [letter, clipped(text, 40)]));
     }

@@ -55,9 +55,9 @@ class LatencyPlot {
     Object.assign(this, { run, height, scale, paths: new Paths(), labels: new Labels(this.picture), texts: [] });
     this.points = [...run.operations.values()].flat().map((operation) => ({ operation, latency: Math.min(operation.end, run.now) - operation.at }));
     const faults = faultPeriods(run);
-    for (const [from, to] of faults) this.paths.add("in-fault", `M${this.x(from)} ${LATENCY.top}H${Math.max(this.x(from) + 1, this.x(to))}V${height}H${this.x(from)}z`);
+    const shades = faults.map(([from, to]) => svg("rect", { class: "in-fault", x: this.x(from), y: LATENCY.top, width: Math.max(2, this.x(to) - this.x(from)), height }));
     this.placePoints();
-    for (const { at, proc } of run.elections) {
+    for (const { at, proc } of [...run.elections].reverse()) { // of two close ones, the later one gets its name
       this.paths.add("elected", `M${this.x(at)} 2V${height}`);
       this.label("leader-text", Math.min(this.x(at) + 2, width - LATENCY.nameWidth), 10, "\u2605" + clipped(proc, 5));
     }
@@ -65,7 +65,7 @@ class LatencyPlot {
     if (outage) this.paths.add("outage", `M${this.x(outage.from)} ${LATENCY.top + 3}v-6H${this.x(outage.to)}v6`);
     const outcomes = Object.keys(OUTCOMES).map((look) => this.drawPoints(look));
     this.labels.place();
-    this.picture.replaceChildren(this.title, ...this.paths.elements(), ...this.texts, this.now);
+    this.picture.replaceChildren(this.title, ...shades, ...this.paths.elements(), ...this.texts, this.now);
     $("outcomes").replaceChildren(...legend(...outcomes, faults.length && ["in-fault", "fault"],
       run.elections.length && [html("b", { class: "leader-text" }, "\u2605"), "new leader"],
       outage && ["outage", html("button", { onclick: () => this.jump(outage.from) }, "longest outage: " + seconds(outage.length, 3))]));
@@ -100,7 +100,7 @@ class LatencyPlot {
 
 // faultPeriods returns [from, to] for each fault, and for each time in which a server is down, is paused or has a cut link.
 function faultPeriods(run) {
-  const faults = run.faults.filter((f) => !f.values.message);
+  const faults = run.faults.filter((f) => (f.values.timed || !f.values.message) && f.values.name !== "bulk"); // bulk writes are only load
   const end = (f) => Math.min(f.at + (asNumber(f.values.for) ?? 0), run.done?.faultsEnd > f.at ? run.done.faultsEnd : Infinity);
   const ofServers = run.named("server").flatMap((name) => [
     ...periods(run.states.get(name), 0, run.now, (s) => s.status !== "up").slice(1), // the first period can be that before its start

@@ -51,7 +51,7 @@ class List {
 
   // follow scrolls to the current row, if the list is new. The browser must lay out the page for that.
   follow() {
-    if (this.middle) this.rows.scrollTop = this.middle.offsetTop - Math.max(0, this.rows.clientHeight - this.middle.offsetHeight) * 0.6;
+    if (this.middle) this.rows.scrollTop = this.middle.offsetTop - Math.max(0, this.rows.clientHeight - this.middle.offsetHeight) * 0.4;
     this.middle = null;
   }
 }

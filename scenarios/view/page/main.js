@@ -128,7 +128,7 @@ function conclude(run) {
   $("notice").textContent = `The run is too long for its record, which leaves out ${d.dropped} events. It has all events from ${seconds(d.wholeFrom, 3)} to ${seconds(d.wholeUntil, 3)}.`;
   nameRule(b, run === changed && d.verdict === "pass");
   const sentence = (line) => line[0].toUpperCase() + line.slice(1) + ".";
-  const violation = b && clipped(b.detail || b.promise, LIST.letters);
+  const violation = b && clipped(violationInWords(run, b), LIST.letters);
   let text = b ? `${b.proc || "The run"} ${run.roles.get(b.proc) === "client" ? "shows a broken rule" : "broke a rule"} at ${seconds(b.at)}${violation ? ": " + violation : "."}`
     : d.verdict === "pass" ? ["No rule is broken.", ...(d.notJudged ?? []).map(sentence)].join(" ") : "Undecided: " + d.undecided;
   if (run.why?.stopped) text = `The responses stopped at ${seconds(run.why.stopped)}. ${text}`;
@@ -141,6 +141,13 @@ function conclude(run) {
   if (run === original && start.digest && run.request === start.request && start.digest !== d.digest) {
     say(`This page has another digest (${d.digest}) than the command line (${start.digest}): the program was built from other source code, or is not deterministic.`, true);
   }
+}
+
+// violationInWords says what has happened. If the headline says the same, it adds the rule.
+function violationInWords(run, { signature, harm, detail, promise }) {
+  const named = run.contradicting().sort((a, b) => a.at - b.at).map((o) => `${o.client} ${clipped(inShort(o), 60)}`);
+  if (signature === "LIN/not-linearizable" && named.length > 0) return "no order of the operations explains " + named.join("; ");
+  return promise && harm.endsWith(detail) ? `${detail}. The rule: ${promise}` : detail;
 }
 
 function addChange(line, text) {
