@@ -2,7 +2,6 @@ package nightreport
 
 import (
 	"math"
-	"slices"
 	"strings"
 	"time"
 
@@ -50,7 +49,8 @@ func (p Place) viewCommand(o evidence.Outage, plan *store.Plan) string {
 	for flag := range strings.FieldsSeq(plan.Build.Draws) { // without these, the seed draws another run
 		key, value, _ := strings.Cut(flag, "=")
 		isKnown := key == "--faults" || key == "--only-operations"
-		if isKnown && !slices.Contains(strings.Fields(p.Call), flag) {
+		isGiven := strings.Contains(strings.ReplaceAll(p.Call, "=", " ")+" ", key+" "+value+" ")
+		if isKnown && !isGiven {
 			p.Call += " " + key + "=" + campaign.Quoted(value)
 		}
 	}

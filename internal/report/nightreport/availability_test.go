@@ -24,6 +24,11 @@ func TestAvailability(t *testing.T) {
 		t.Errorf("an older store: %q, %q", o.Availability, o.ViewOutage)
 	}
 
+	plan.Build.Draws = "--faults=kill"
+	if got := (Place{Call: "simrun --faults kill"}).viewCommand(evidence.Outage{Scenario: "stock"}, &plan.Plan); strings.Count(got, "--faults") != 1 {
+		t.Errorf("the call has the flag already: %s", got)
+	}
+
 	plan.Set, plan.Build.Draws = []string{"a=b c"}, "--faults=kill;x --cluster=other"
 	plan.Tally.Evidence.Outage = evidence.Outage{Length: 25e8, From: 1e9, Scenario: "stock", Seed: 7}
 	h.Last().Tally.Evidence = plan.Tally.Evidence
