@@ -191,7 +191,7 @@ func TestOwnCountsAreAdded(t *testing.T) {
 func visit(v reflect.Value, f func(reflect.Value)) {
 	switch v.Kind() {
 	case reflect.Struct:
-		if v.Type() == reflect.TypeFor[evidence.Quote]() { // the commonest, not a sum
+		if v.Type() == reflect.TypeFor[evidence.Quote]() || v.Type() == reflect.TypeFor[evidence.Outage]() { // the commonest or the longest, not a sum
 			return
 		}
 		for i := range v.NumField() {

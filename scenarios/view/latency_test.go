@@ -1,12 +1,16 @@
 package view_test
 
 import (
+	"fmt"
 	"testing"
 
 	"raftsim/checker"
 	"raftsim/internal/dev/browsertest"
 	"raftsim/internal/run/kind"
+	"raftsim/scenarios"
 	"raftsim/scenarios/record"
+	"raftsim/scenarios/view"
+	"raftsim/scenarios/view/guest"
 	"raftsim/sim"
 )
 
@@ -52,6 +56,21 @@ func TestLatencyOfOlderRecord(t *testing.T) {
 		c.Wait("document.querySelector('#points ." + look + "')")
 	}
 	screenshot(t, c, "latency")
+}
+
+func TestPageFindsTheOutageOfItsRun(t *testing.T) {
+	c := browser(t)
+	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
+	must(t, err)
+	mixed, err := cat.Case("mixed", 3)
+	must(t, err)
+	res, err := scenarios.Run(mixed)
+	must(t, err)
+	c.Open(write(t, &view.Page{Request: guest.Request{Scenario: "mixed", Seed: "3"}}), 1440, 900, false)
+	c.Wait("document.body?.dataset.digest")
+	if got, want := c.Run("String(original.longestOutage().length)"), fmt.Sprint(res.Evidence.Outage.Length); got != want {
+		t.Errorf("the outage lasts %s ns in the page, and %s ns in the run", got, want)
+	}
 }
 
 func TestSubtitleStatesTheViolation(t *testing.T) {
