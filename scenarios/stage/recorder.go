@@ -84,7 +84,9 @@ func (t *recorder) Step(n uint64, ev sim.Event, line []byte, digest uint64) {
 		}
 		first = t.events.Begin(n, ev.At, cause, proc, kind.Step, "", "what", stepName(ev.Kind), "line", t.withoutProcess(line, proc))
 	}
-	t.began, t.linksMoved = append(t.began, first), ev.To >= RefereeProc
+	t.began = append(t.began, first)
+	mayEndPartition := len(t.cut) > 0 && ev.Kind >= FirstProtocolEvent
+	t.linksMoved = ev.To >= RefereeProc || mayEndPartition
 	if t.next != nil {
 		t.next.Step(n, ev, line, digest)
 	}
