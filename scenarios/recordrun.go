@@ -17,6 +17,7 @@ import (
 //
 // w may be nil. Otherwise it must be new, and may have a Limit and a Stream. If the run does not fit
 // and the events before its violation were dropped, Record runs the case again, without the Stream.
+// With an Observer the record has no Build, because that hash can need programs that the case never starts.
 // stop is RunOptions.Stop.
 func (r *Runner) Record(c *Case, w *record.Writer, stop sim.Stopper) (*record.Record, *Result, error) {
 	system, err := r.catalogue.Describe(c.Scenario)
@@ -55,6 +56,9 @@ func (r *Runner) recordOnce(c *Case, system *Description, w *record.Writer, stop
 	if err != nil {
 		return nil, nil, err
 	}
+	if w.Observer == nil {
+		s.Build, _ = r.catalogue.BuildOf(c) // the run has reported an error
+	}
 	rec := w.Finish(s)
 	endsFaults := func(e record.Event) bool { return e.Kind == kind.Step && e.Str("what") == "faults-end" }
 	if at := slices.IndexFunc(rec.Events, endsFaults); at >= 0 { // the run may have prolonged its window
@@ -66,9 +70,8 @@ func (r *Runner) recordOnce(c *Case, system *Description, w *record.Writer, stop
 }
 
 func (r *Runner) summary(c *Case, v *sim.Vocabulary, system *Description, res *Result) (record.Summary, error) {
-	build, _ := r.catalogue.BuildOf(c) // the run has reported an error
 	s := record.Summary{
-		System: "raft", Build: build, Scenario: c.Scenario, Seed: c.Seed, Given: r.given(c, res, v, system),
+		System: "raft", Scenario: c.Scenario, Seed: c.Seed, Given: r.given(c, res, v, system),
 		Noisy: c.Base.Noisy, ListedOperations: c.ListedOperations,
 		Servers: c.Options.Cluster.Nodes, Spares: c.Options.Cluster.Spares, Clients: c.Options.Workload.Clients,
 		Verdict: res.Verdict.String(), Undecided: res.Undecided, Digest: res.Digest, Steps: res.Steps,

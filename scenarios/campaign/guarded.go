@@ -32,9 +32,13 @@ func GuardedBy(r *scenarios.Runner, c *scenarios.Case, o scenarios.RunOptions, h
 // GuardedRecord is Guarded for scenarios.Runner.Record. w may be nil.
 func GuardedRecord(cat *scenarios.Catalogue, c *scenarios.Case, w *record.Writer, hang time.Duration) (*record.Record, error) {
 	var rec *record.Record
-	_, _ = cat.BuildOf(c) // as in GuardedBy
+	r := scenarios.NewRunner(cat)
+	_ = r.Prepare(c) // as in GuardedBy
+	if w == nil || w.Observer == nil {
+		_, _ = cat.BuildOf(c)
+	}
 	_, err := guarded(c, cat.Traits(c.Scenario), hang, nil, func(stop sim.Stopper) (res *scenarios.Result, err error) {
-		rec, res, err = scenarios.NewRunner(cat).Record(c, w, stop)
+		rec, res, err = r.Record(c, w, stop)
 		return res, err
 	})
 	if err != nil {

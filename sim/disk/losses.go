@@ -72,6 +72,7 @@ func (c *comparison) lossOf(name string) (l Loss, changed bool) {
 	switch {
 	case before != after:
 		l.Text = c.nameText(name, l.Had, l.Has)
+		l.Undone = c.undone(name)
 	case diff.count > 0 || l.Had != l.Has:
 		l.Text = diff.text(l.File, l.Had, l.Has)
 		l.Reverted = diff.count > 0 && !old.forgot && bytes.Equal(old.durable, now.data)
@@ -92,6 +93,21 @@ func (c *comparison) lossOf(name string) (l Loss, changed bool) {
 	l.Times = old.past.timesOf(diff.lost)
 	l.Syncing = old.syncing
 	return l, true
+}
+
+// undone returns Loss.Undone for a name that has changed.
+func (c *comparison) undone(name string) []string {
+	before, after := c.old.node(name), c.now.node(name)
+	from, to := c.now.nameOf(before, c.old), c.old.nameOf(after, c.now)
+	switch {
+	case from != "":
+		return []string{"rename", c.path(from), c.path(name)}
+	case to != "":
+		return []string{"rename", c.path(name), c.path(to)}
+	case before == nil:
+		return []string{"unlink", c.path(name)}
+	}
+	return []string{"name", c.path(name)}
 }
 
 // nameText says why a name is gone, is back, or belongs to another file.

@@ -30,6 +30,9 @@ type Loss struct {
 	Had, Has int    // the sizes before and after; -1 if the name does not exist
 	Damaged  int    // the number of bytes that differ below both sizes
 	Reverted bool   // these bytes are not torn: the whole file is what was durable before the power loss
+	// Undone is the change of a directory that is lost, as a call and its paths: "rename" with two, or "unlink" with one.
+	// "name" stands for any call that has given File its name. It is nil if only contents are lost.
+	Undone []string
 
 	// The other fields follow the file, if it survives with another name.
 	Before, After []byte // the contents without holes; valid during the call

@@ -180,7 +180,7 @@ var table = []room{
 	{name: "scenarios/mutants/scoreboard", floor: 6, below: 6, imports: []string{
 		"scenarios/mutants", "scenarios/mutants/combine", "scenarios/mutants/probe", "scenarios/mutants/results",
 	}},
-	{name: "scenarios/export", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/campaign", "scenarios/explain"}},
+	{name: "scenarios/export internal/report/bugreport", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/campaign", "scenarios/explain"}},
 	{name: "scenarios/view/guest", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/explain", "scenarios/campaign"}},
 	{name: "scenarios/view", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/view/guest"}},
 	{name: "scenarios/simtest", floor: 6, below: 6, imports: []string{"scenarios/campaign", "scenarios/shrink"}},

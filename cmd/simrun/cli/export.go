@@ -53,7 +53,8 @@ may be a record, except for --go.
 
 --folder makes a folder in DIR for each time, and replaces nothing. Write times
 as explain prints them: before:4.620000 is just before a fault at that time, and
-after:4.620000 or 4.620000 is just after it.
+after:4.620000 or 4.620000 is just after it. For real servers, README.md in each
+folder is a bug report that needs no knowledge of raftsim.
 
 The Go test contains the seed file. It fails as long as the run breaks a rule.
 Shrink the file first: then the test is short and stays valid when the code

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/report/bugreport"
 	"raftsim/internal/run/machinecopy"
 	"raftsim/scenarios/campaign"
 )
@@ -29,6 +30,7 @@ func (a *app) exportFolder(cmd *cobra.Command, name string, f *exportFlags) erro
 		moments = append(moments, m)
 	}
 	collector := machinecopy.NewCollector(moments...)
+	collector.Report = bugreport.Files
 	if err := collector.Check(f.folder); err != nil {
 		return err
 	}
@@ -65,6 +67,9 @@ func describeFolders(folders []machinecopy.Folder) (text string) {
 		text += line + "\n"
 	}
 	first, last := folders[0], folders[len(folders)-1]
+	if last.HasReport {
+		text += fmt.Sprintf("\nthe bug report:     cat %s/%s", argumentFor(last), bugreport.FirstPage)
+	}
 	text += fmt.Sprintf("\nall lines in order: sort %s/events %[1]s/history", argumentFor(last))
 	if last.HasLogs {
 		text += fmt.Sprintf(" %s/*/log", argumentFor(last))

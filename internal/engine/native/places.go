@@ -22,6 +22,8 @@ type Place struct {
 	// ID is a hash of the two calls, as symbols.Table.Key names them.
 	ID   uint64
 	Name string // "backend.(*batchTx).Lock (batch_tx.go:57), called by mvcc.(*store).Write (kvstore_txn.go:80)"
+	// Position is the file and line of the inner caller, with its package: "example.com/db/backend/batch_tx.go:57".
+	Position string
 	// Caller is the first caller in the main module, if Name has only functions of other modules.
 	Caller    string
 	Package   string // of the inner caller; "" if all callers are in the standard library
@@ -268,6 +270,7 @@ func (ps *places) nameAmong(at frames, isOwn func(pkg string) bool) *Place {
 	for _, f := range own {
 		callers = append(callers, nameOfFrame(f))
 	}
+	place.Position = own[0].File + ":" + own[0].Position()
 	place.ID, place.Name = ps.hash(own), strings.Join(callers, ", called by ")
 	return place
 }

@@ -58,21 +58,23 @@ func (ps *places) nameByLines(at frames) *Place {
 	}
 	var callers []string
 	for _, pc := range own[:min(len(own), 2)] {
-		callers = append(callers, ps.caller(pc, hash))
+		name, position := ps.caller(pc, hash)
+		callers = append(callers, name)
+		place.Position = cmp.Or(place.Position, position)
 	}
 	place.ID, place.Name = hash.Sum64(), strings.Join(callers, ", called by ")
 	return place
 }
 
-// caller returns the name of a caller, and adds it to a hash.
-func (ps *places) caller(pc uint64, hash io.Writer) string {
+// caller returns the name and the position of a caller, and adds it to a hash.
+func (ps *places) caller(pc uint64, hash io.Writer) (name, position string) {
 	file, line, f := ps.lines.PCToLine(pc)
 	home, first, _ := ps.lines.PCToLine(f.Entry)
 	// Inlined code, such as that of Mutex.Lock, has its own lines. An instruction before it has the line of the call.
 	for ; file != home && pc > f.Entry; file, line, _ = ps.lines.PCToLine(pc) {
 		pc--
 	}
-	name := shortName(f.Name)
+	name = shortName(f.Name)
 	fmt.Fprintln(hash, name, line-first)
-	return fmt.Sprintf("%s (%s:%d)", name, path.Base(file), line)
+	return fmt.Sprintf("%s (%s:%d)", name, path.Base(file), line), fmt.Sprintf("%s:%d", file, line)
 }

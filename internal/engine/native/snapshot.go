@@ -19,7 +19,7 @@ func copyFiles(disk *files.FS, processes []*Process, wanted func(linux.Stat) boo
 		if !wanted(found.Stat) {
 			return
 		}
-		f := machinecopy.File{Path: found.Path, Inode: found.Inode, Size: found.Size, Target: found.Target}
+		f := machinecopy.File{Path: found.Path, Mode: found.Mode &^ linux.ModeType, Inode: found.Inode, Size: found.Size, Target: found.Target}
 		switch found.Mode & linux.ModeType {
 		case linux.ModeDirectory:
 			f.Type = machinecopy.TypeFolder

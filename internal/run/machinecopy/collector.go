@@ -25,6 +25,8 @@ type Machine struct {
 // Collector implements record.Observer. A system may call Watch, ProcessEnds and ProgramEnds on nil.
 type Collector struct {
 	Events *record.Writer // for the run
+	// Report returns further files for the folder of a moment, by their paths. It may be nil.
+	Report func(*record.Record, Moment) map[string][]byte
 
 	snapshots []snapshot // in the order of time
 	taken     int
@@ -43,7 +45,7 @@ type snapshot struct {
 func NewCollector(moments ...Moment) *Collector {
 	c := &Collector{texts: map[uint64]string{}}
 	c.Events = &record.Writer{Limit: math.MaxInt, Observer: c, Stream: func(e *record.Event) { c.lastEvent = e.Number }}
-	byTime := func(a, b Moment) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.last(), b.last())) }
+	byTime := func(a, b Moment) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Last(), b.Last())) }
 	for _, m := range slices.Compact(slices.SortedFunc(slices.Values(moments), byTime)) {
 		c.snapshots = append(c.snapshots, snapshot{Moment: m, ended: map[string]uint64{}})
 	}
@@ -75,7 +77,7 @@ func (c *Collector) Next() sim.Time {
 	if c.machines == nil || c.taken == len(c.snapshots) {
 		return sim.Never
 	}
-	return c.snapshots[c.taken].last()
+	return c.snapshots[c.taken].Last()
 }
 
 // Observe implements record.Observer.

@@ -27,6 +27,7 @@ const (
 type File struct {
 	Path   string // absolute
 	Type   Type
+	Mode   uint32 // as chmod takes it
 	Inode  uint64
 	Size   int64
 	Target string // of a link
@@ -67,7 +68,7 @@ func writeFiles(parent *os.Root, folder string, files []File) (notes []string, e
 	for _, f := range files {
 		t.files[f.Path] = f
 		for above := path.Dir(f.Path); t.files[above].Path == ""; above = path.Dir(above) {
-			t.files[above] = File{Path: above, Type: TypeFolder}
+			t.files[above] = File{Path: above, Type: TypeFolder, Mode: 0o755}
 		}
 	}
 	// Links come last, so no path leads through one, even if the real disk ignores the case of names.
@@ -86,13 +87,16 @@ func (t *tree) write(f File) {
 	var err error
 	switch name := "." + f.Path; f.Type {
 	case TypeFolder:
-		err = t.root.MkdirAll(name, 0o777)
+		err = t.root.MkdirAll(name, 0o700)
 	case TypePlain:
 		err = t.writePlain(name, f)
 	case TypeSocket:
 		f.Note = "is left out: it is a socket file"
 	case TypeLink:
 		f.Note, err = t.writeLink(name, f)
+	}
+	if err == nil && (f.Type == TypeFolder || f.Type == TypePlain) {
+		err = t.setMode(f)
 	}
 	if err != nil {
 		f.Note, t.err = fmt.Sprintf("is missing or incomplete: %v", err), cmp.Or(t.err, err)
@@ -102,11 +106,28 @@ func (t *tree) write(f File) {
 	}
 }
 
+// setMode keeps the permissions, but the owner can always read and delete the copy, and no program gains rights from it.
+func (t *tree) setMode(f File) error {
+	const sticky = 0o1000
+	kept := f.Mode&0o777 | 0o400
+	if f.Type == TypeFolder {
+		kept |= 0o700 | f.Mode&sticky
+	}
+	if kept != f.Mode {
+		t.notes = append(t.notes, fmt.Sprintf("%s has the mode %03o; the copy has %03o", f.Path, f.Mode, kept))
+	}
+	mode := os.FileMode(kept).Perm()
+	if kept&sticky != 0 {
+		mode |= os.ModeSticky
+	}
+	return t.root.Chmod("."+f.Path, mode)
+}
+
 func (t *tree) writePlain(name string, f File) error {
 	if first, isWritten := t.written[f.Inode]; isWritten {
 		return t.root.Link(first, name)
 	}
-	out, err := t.root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	out, err := t.root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}

@@ -18,10 +18,11 @@ import (
 
 // Folder describes what Write has written for one moment.
 type Folder struct {
-	Path     string
-	Machines []Machine // empty for a saved record, and for a system without real processes
-	HasLogs  bool
-	HasNotes bool
+	Path      string
+	Machines  []Machine // empty for a saved record, and for a system without real processes
+	HasLogs   bool
+	HasNotes  bool
+	HasReport bool
 }
 
 // Check returns an error unless dir is free for the folder of each moment.
@@ -54,7 +55,13 @@ func (c *Collector) Write(dir string, r *record.Record) (written []Folder, err e
 	defer root.Close()
 	for _, s := range c.snapshots {
 		f := Folder{Path: filepath.Join(dir, s.Folder()), Machines: s.machines}
-		failure := f.write(root, c.linesUntil(s, r))
+		texts := c.linesUntil(s, r)
+		if c.Report != nil {
+			report := c.Report(r, s.Moment)
+			f.HasReport = len(report) > 0
+			maps.Copy(texts, report)
+		}
+		failure := f.write(root, texts)
 		if failure != nil && err == nil {
 			err = fmt.Errorf("%s is incomplete: %s", f.Path, sim.Printable(failure.Error()))
 		}
@@ -106,7 +113,7 @@ func (c *Collector) linesUntil(s snapshot, r *record.Record) map[string][]byte {
 	for i := range r.Events {
 		e := &r.Events[i]
 		text, name := cmp.Or(c.texts[e.Number], e.Text), fileOf(e)
-		hasHappened := e.At <= s.last() || e.Number <= s.ended[e.Proc]
+		hasHappened := e.At <= s.Last() || e.Number <= s.ended[e.Proc]
 		if hasHappened && (text != "" || e.Kind == kind.Log) {
 			line := printable(cmp.Or(e.Proc, "!") + " " + text)
 			texts[name] = fmt.Appendf(texts[name], "%0*s %0*d %s\n", timeWidth, seconds(e.At), numberWidth, e.Number, line)

@@ -80,3 +80,25 @@ func TestSortKeepsTheOrder(t *testing.T) {
 		t.Errorf("%v\n%s", err, log)
 	}
 }
+
+func TestModesAreKeptButHarmless(t *testing.T) {
+	files := []File{
+		{Path: "/vault", Type: TypeFolder, Mode: 0o700}, {Path: "/vault/seal", Inode: 1, Mode: 0o400}, {Path: "/shared", Inode: 2, Mode: 0o666},
+		{Path: "/shut", Type: TypeFolder, Mode: 0o2000}, {Path: "/shut/file", Inode: 3}, {Path: "/setuid", Inode: 4, Mode: 0o6755},
+	}
+	dir, err := export(t, files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	notes, _ := os.ReadFile(dir + "/end/notes")
+	for i, want := range []os.FileMode{0o700, 0o400, 0o666, 0o700, 0o400, 0o755} {
+		f := files[i]
+		info, err := os.Stat(dir + "/end/n1/files" + f.Path)
+		if err != nil || info.Mode()&^os.ModeDir != want {
+			t.Errorf("%s: %v, %v", f.Path, info, err)
+		}
+		if strings.Contains(string(notes), f.Path+" has the mode") == (f.Mode == uint32(want)) {
+			t.Errorf("%s: the notes are %s", f.Path, notes)
+		}
+	}
+}

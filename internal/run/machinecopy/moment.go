@@ -49,8 +49,8 @@ func (m Moment) Folder() string {
 	return "after-" + seconds(m.At)
 }
 
-// last returns the time of the latest event that precedes the moment.
-func (m Moment) last() sim.Time {
+// Last returns the time of the latest event that precedes the moment.
+func (m Moment) Last() sim.Time {
 	if m.Before {
 		return m.At - 1
 	}

@@ -35,7 +35,7 @@ func drawnStall(t *testing.T) uint32 {
 		}
 		r := trial{res, rec}
 		early := r.Fates[purposeNamed("early")].Departed > 0
-		for _, e := range r.events("n1", kindGoroutine, "") {
+		for _, e := range r.events("n1", kind.Goroutine, "") {
 			if !early && !slices.ContainsFunc(rec.Events, func(a record.Event) bool { return a.Kind == kind.Completed && a.At <= e.At }) {
 				t.Errorf("seed %d: %s, before the first answer", seed+1, e.Text)
 			}
@@ -64,7 +64,7 @@ func TestStalls(t *testing.T) {
 
 	r := play(t, s, stall)
 	r.ends(t, "", "")
-	began := time.Duration(r.first(t, "n1", kindGoroutine, "main.watchLocks").At)
+	began := time.Duration(r.first(t, "n1", kind.Goroutine, "main.watchLocks").At)
 	if began < 600*ms || began > 625*ms || r.wrote(t, "n1", "held up") < began+70*ms {
 		t.Errorf("the stall begins at %v, and the program notices it at %v", began, r.wrote(t, "n1", "held up"))
 	}

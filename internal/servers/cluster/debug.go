@@ -55,6 +55,7 @@ func (n *node) startProcess(l *life) (*native.Process, error) {
 	if n.hasAllBulkClients() {
 		binary = w.programs.bulkBinary
 	}
+	n.noteCommand(binary, c)
 	c.Debug = w.debugStop.For(&w.stage.Kernel, n.Proc, binary)
 	return w.worker.Start(binary, c)
 }

@@ -21,8 +21,6 @@ import (
 // These are the kinds of events that these runs have besides those of package kind.
 const (
 	kindReady        = "ready"          // a server is ready, as cluster.toml defines it
-	kindSignalled    = "signalled"      // Values: signal (SIGTERM or SIGKILL).
-	kindGoroutine    = "goroutine"      // a goroutine begins to stand still
 	kindStalledAtEnd = "stalled-at-end" // a process ends while a goroutine stands still
 	kindForgot       = "forgot"         // a power loss takes a file that was in memory. Values: file.
 	kindUpgraded     = "upgraded"       // a server will start with another build. Values: build (1 or 2).

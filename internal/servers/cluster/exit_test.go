@@ -203,7 +203,7 @@ func TestSupervisor(t *testing.T) {
 	}
 	r := play(t, systemOf(t, "ignore-term"), "term-at n1 #0 = at 200ms for 100ms")
 	r.ends(t, "", "")
-	if at := time.Duration(r.first(t, "n1", kindSignalled, "SIGKILL").At); at != 1200*ms {
+	if at := time.Duration(r.first(t, "n1", kind.Signalled, "SIGKILL").At); at != 1200*ms {
 		t.Errorf("the kill comes at %v", at)
 	}
 }

@@ -206,7 +206,7 @@ func (n *node) terminate(down time.Duration) {
 	w.counts.terms++
 	n.life.stopping, n.life.down, n.life.ready = true, down, false
 	w.unsettle(0)
-	w.note(n.Proc, kindSignalled, "gets SIGTERM", "signal", "SIGTERM", "mark", 1)
+	w.note(n.Proc, kind.Signalled, "gets SIGTERM", "signal", "SIGTERM", "mark", 1)
 	n.life.process.Signal(native.SIGTERM)
 	k := &w.stage.Kernel
 	k.ScheduleTimer(sim.Event{At: k.Now().Add(grace(w.file)), To: n.Proc, Kind: eventGraceOver, Payload: uint32(n.lives)})

@@ -44,6 +44,7 @@ func (w *world) prepareDisks(servers ...*node) {
 func (n *node) runAlone(s *clusterfile.Step) error {
 	w, seed := n.world, fnv.New64a()
 	fmt.Fprintln(seed, n.Proc, n.disks, slices.Index(w.file.Steps, s))
+	n.noteSetup(s)
 	var output printed
 	var unkept error
 	alone := native.Alone{

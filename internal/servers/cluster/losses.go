@@ -33,6 +33,9 @@ func (n *node) noteLoss(l disk.Loss) {
 	if l.Reverted {
 		e.add("nothing is torn: the file has exactly its previous contents again", "reverted", true)
 	}
+	if l.Undone != nil {
+		e.values = append(e.values, "undone", l.Undone)
+	}
 	if l.Damaged > 0 {
 		e.values = append(e.values, "damaged", l.Damaged)
 	}

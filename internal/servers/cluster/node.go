@@ -180,7 +180,7 @@ func (n *node) Deliver(ev sim.Event) {
 			n.world.cutAttempt("it has outlasted its key timeout")
 		} else if isMeant {
 			n.world.counts.forced++
-			n.world.note(n.Proc, kindSignalled, fmt.Sprintf("gets SIGKILL, because it still runs %v after SIGTERM", grace(n.world.file)), "signal", "SIGKILL", "mark", 1)
+			n.world.note(n.Proc, kind.Signalled, fmt.Sprintf("gets SIGKILL, because it still runs %v after SIGTERM", grace(n.world.file)), "signal", "SIGKILL", "mark", 1)
 			n.kill(stage.Crashed, n.life.down)
 		}
 	}

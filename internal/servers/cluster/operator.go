@@ -10,20 +10,18 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
-
-// kindOperated is the event of an action of an operator. Values: action, client.
-const kindOperated = "operated"
 
 // obey carries out what a client has asked for in its last turn.
 func (w *world) obey() {
 	for _, o := range w.workload.Orders() {
 		n := w.node(o.Server)
 		note := func(text string) {
-			w.note(n.Proc, kindOperated, fmt.Sprintf(text, stage.NameOf(o.Client)), "action", string(o.Action), "client", stage.NameOf(o.Client), "mark", 1)
+			w.note(n.Proc, kind.Operated, fmt.Sprintf(text, stage.NameOf(o.Client)), "action", string(o.Action), "client", stage.NameOf(o.Client), "mark", 1)
 		}
 		switch o.Action {
 		case workload.Retire:

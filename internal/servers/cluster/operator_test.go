@@ -57,7 +57,7 @@ func TestRetiredServerStaysDown(t *testing.T) {
 	const kill = "crash-at n2 #0 = at 600ms for 10ms"
 	r := operate(t, withOperator(t, ""), retireN2, kill, "upgrade #0 = at 800ms for 10ms forward", "upgrade #1 = at 1.1s for 10ms back")
 	r.ends(t, "", "")
-	r.first(t, "n2", kindOperated, "is retired by c2")
+	r.first(t, "n2", kind.Operated, "is retired by c2")
 	r.wrote(t, "c2", "retired: [n2], faults: []")
 	r.wrote(t, "c2", "retired: [n2], faults: [kill upgrade]")
 	if len(r.events("n2", kind.Started, "")) != 1 || len(r.events("n1", kind.Started, "")) != 3 || !slices.Contains(r.exemptions(), "retired-server") {

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/machinecopy"
 	"raftsim/scenarios"
 )
 
@@ -33,7 +34,23 @@ func TestUpgradeIsBuiltAtItsFirstUse(t *testing.T) {
 	}
 	broken := open(strings.Replace(testFile, `tags = ["second"]`, `package = "./missing"`, 1), true)
 	play(t, broken).ends(t, "", "")
-	if err := broken.prepareRun(broken.makeMixed(1)); err == nil || !strings.Contains(err.Error(), "missing") {
+	if err := broken.prepareRun(broken.makeCalm(1)); err != nil {
+		t.Errorf("a case without faults builds the upgrade: %v", err)
+	}
+	calm, _ := catalogueOf(t, late).Case("calm", 1)
+	late.deferred = func() (*System, error) {
+		t.Error("an export builds the upgrade")
+		return whole, nil
+	}
+	_, _, err := scenarios.NewRunner(catalogueOf(t, late)).Record(calm, machinecopy.NewCollector(machinecopy.Moment{}).Events, nil)
+	if err != nil {
+		t.Error(err)
+	}
+	for seed := uint64(1); seed <= 10 && err == nil; seed++ { // only some seeds choose upgrades
+		mixed, _ := catalogueOf(t, broken).Case("mixed", seed)
+		err = broken.prepareRun(mixed)
+	}
+	if err == nil || !strings.Contains(err.Error(), "missing") {
 		t.Errorf("got %v for an upgrade that does not build", err)
 	}
 }

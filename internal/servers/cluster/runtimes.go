@@ -70,12 +70,14 @@ func (s *System) inVariant(v variant) (*System, error) {
 	s.others.Lock()
 	defer s.others.Unlock()
 	for _, other := range s.others.all {
-		if other.system.variant == v {
+		hasEnoughBuilds := other.system.deferred == nil || s.deferred != nil
+		if other.system.variant == v && hasEnoughBuilds {
 			return other.system, other.err
 		}
 	}
 	other := &System{Progress: s.Progress, file: s.file, serverArgs: s.serverArgs, patience: s.patience, types: s.types, variant: v}
 	other.supplier, other.stop = s.supplier, s.stop
+	other.deferred = s.deferred
 	err := other.compilePrograms(context.Background())
 	s.others.all = append(s.others.all, otherVariant{other, err})
 	return other, err
@@ -129,17 +131,22 @@ func (w *world) rename(stall sim.Key, old *native.Place) {
 }
 
 // lacks is a scenarios.Description.Lacks.
-func (s *System) lacks(d sim.Disturbance) (function string) {
-	if d.Key.Purpose() != nemesis.PurposeGoroutine {
+func (s *System) lacks(d sim.Disturbance) string {
+	if d.Key.Purpose() != nemesis.PurposeGoroutine || s.lackedFunction(d.Value.Text) == "" {
 		return ""
 	}
 	s, _ = s.withUpgrades() // a run that needs them reports the error
+	return s.lackedFunction(d.Value.Text)
+}
+
+// lackedFunction returns the function of a place if no compiled server has it.
+func (s *System) lackedFunction(place string) (function string) {
 	for _, r := range s.file.Roles {
 		for _, b := range s.binaries[r] {
 			if slices.Contains(s.file.Clients, r) {
 				continue
 			}
-			if function = b.Lacks(d.Value.Text); function == "" {
+			if function = b.Lacks(place); function == "" {
 				return ""
 			}
 		}

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/engine/native"
 	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 	"raftsim/sim"
 )
 
@@ -35,7 +36,7 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 	if s.First {
 		w.queue(s.Faults)
 		text := fmt.Sprintf("has a %s that is paused for %s in %s", native.NounAt(p.Name), sentences.Roughly(s.Length), p.Name)
-		w.note(n.Proc, kindGoroutine, text, "place", p.Name, "for", int64(s.Length))
+		w.note(n.Proc, kind.Goroutine, text, "place", p.Name, "for", int64(s.Length), "times", s.Times, "position", p.Position)
 		if s.Length > w.file.Timeout/longStall {
 			w.workload.Cue(n.Proc, false)
 		}

@@ -259,6 +259,7 @@ func (w *world) endAttempt(err error, d doubt) {
 		w.note(n.Proc, kindStep, fmt.Sprintf("has not finished %s: %.300v", step, err), "line", a.step.Line, "error", err.Error(), "mark", -1)
 		return
 	}
+	n.noteSetup(a.step)
 	w.note(n.Proc, kindStep, "has finished "+step, "line", a.step.Line)
 	if own.done == nil {
 		own.done = map[*clusterfile.Step]bool{}

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"raftsim/internal/engine/build"
+	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
@@ -57,10 +58,14 @@ func (s *System) withUpgrades() (*System, error) {
 	return s.deferred()
 }
 
-// forFaults returns a system with the builds that the faults of a case can start.
-func (s *System) forFaults(noisy bool, lines []sim.Disturbance) (*System, error) {
+// forFaults returns a system with the builds that the faults of a case can start. random says that its seed chooses timed faults.
+func (s *System) forFaults(random bool, seed uint64, b behaviour.Behaviour, lines []sim.Disturbance) (*System, error) {
+	if s.deferred == nil {
+		return s, nil
+	}
+	drawn := nemesis.Of(nemesis.WithKeysOf(s.file, lines), seed, nemesis.WayIn(b, lines))
 	isUpgrade := func(d sim.Disturbance) bool { return d.Key.Purpose() == nemesis.PurposeUpgrade }
-	if noisy || slices.ContainsFunc(lines, isUpgrade) {
+	if random && drawn.Has(nemesis.FamilyOf(nemesis.PurposeUpgrade)) || slices.ContainsFunc(lines, isUpgrade) {
 		return s.withUpgrades()
 	}
 	return s, nil
@@ -68,7 +73,7 @@ func (s *System) forFaults(noisy bool, lines []sim.Disturbance) (*System, error)
 
 // prepareRun is a scenarios.Description.PrepareRun.
 func (s *System) prepareRun(c *scenarios.Case) error {
-	s, err := s.forFaults(c.Base.Noisy, c.Overrides)
+	s, err := s.forFaults(c.Base.Noisy && c.Options.Faults.Window > 0, c.Seed, c.Behaviour(), c.Overrides)
 	if err == nil {
 		_, err = s.inVariant(variantOf(c.Behaviour()))
 	}

@@ -148,7 +148,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	case w.worker == nil:
 		w.worker = native.NewWorker()
 	}
-	system, err := w.system.forFaults(c.Noisy, c.Overrides)
+	system, err := w.system.forFaults(c.Noisy && c.Faults.Window > 0, c.Seed, c.Behaviour, c.Overrides)
 	if err != nil {
 		return err
 	}
@@ -165,7 +165,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	load := workload.Config{
 		Run: &w.stage, File: f.Name(), Seed: c.Seed, Window: c.Window, Servers: nemesis.ServerIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
 		NextTurn: w.nextTurn, Budget: c.Budget, Held: w.waitsToOperate, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
-		WaitOf: w.waitOfOperation, Settling: f.Timeout, Requested: w.requested,
+		WaitOf: w.waitOfOperation, Settling: f.Timeout, Requested: w.requested, Sends: w.noteRequest,
 		Struck: w.faultsSoFar, Waits: func() bool { return w.window.waits }, FormedAt: func() sim.Time { return w.window.formedAt }, Progressed: w.checkFormed, Down: func(id sim.ProcID) bool { return !w.Up(id) },
 	}
 	if f.Progress > 0 {

@@ -36,6 +36,7 @@ type Passage struct {
 	From   sim.Time // goroutines pass freely before this time, which may be sim.Never
 
 	Length time.Duration     // for which this goroutine is paused
+	Times  int64             // the most goroutines that are paused here
 	First  bool              // it is the first one, so the caller must call Stalled
 	Faults []sim.Disturbance // with First: the stall as a timed fault, for the record
 }
@@ -59,6 +60,7 @@ func (n *Nemesis) Reached(server sim.ProcID, p *native.Place) Passage {
 		return passage
 	}
 	s.passed++
+	passage.Times = s.Value.N + 1
 	passage.Length, passage.First = min(time.Duration(s.Value.For), left), s.passed == 1
 	if passage.First {
 		passage.Faults = n.after(0, s.Disturbance)

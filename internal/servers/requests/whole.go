@@ -2,6 +2,9 @@ package requests
 
 import (
 	"fmt"
+	"io"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -14,4 +17,29 @@ func WholeResponse(status int, body string) string {
 		return body
 	}
 	return strings.TrimSpace(fmt.Sprint(status, " ", body))
+}
+
+// Asked is an operation that the simulator has given to a client.
+type Asked = operation
+
+// WholeRequest returns a request as the program sends it. If only the program knows one of its values, it keeps its placeholders.
+func (t *Table) WholeRequest(r Request, op Asked) string {
+	op.settings, op.values = t.Settings, t.Values
+	head := strings.Join(r.Words, " ")
+	var headers string
+	for _, name := range slices.Sorted(maps.Keys(r.Headers)) {
+		headers += " [" + name + ": " + r.Headers[name] + "]"
+	}
+	pattern := strings.TrimSpace(head + headers + " " + r.Body)
+	filled, err := op.fill(pattern, asItIs)
+	if err != nil || r.HasVersion() {
+		return pattern
+	}
+	request, err := httpRequest(r, op, "server")
+	if err != nil || t.Redis || t.GRPC {
+		return filled
+	}
+	headers, _ = op.fill(headers, asItIs) // it is a part of the pattern
+	body, _ := io.ReadAll(request.Body)   // it is in memory
+	return strings.TrimSpace(request.Method + " " + request.URL.RequestURI() + headers + " " + string(body))
 }

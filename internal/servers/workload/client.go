@@ -223,6 +223,7 @@ func (c *client) begin() *op {
 	w.counts.operations.Invoked++
 	if w.listens() {
 		o.invoked = w.note(c.proc, kind.Invoked, fmt.Sprintf("begins %s at %s: %s", o.name(), o.Server, o.what()), "number", o.Number, "what", o.what(), "key", o.Key)
+		w.keepRequest(c.proc, o)
 	}
 	if w.config.Requested != nil {
 		w.config.Requested(o.asked, o.Name)

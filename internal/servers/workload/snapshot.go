@@ -3,8 +3,19 @@ package workload
 import (
 	"fmt"
 
+	"raftsim/internal/run/kind"
 	"raftsim/internal/run/machinecopy"
+	"raftsim/internal/servers/requests"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
 )
+
+// keepRequest follows the event that begins an operation.
+func (w *Workload) keepRequest(client sim.ProcID, o *operation) {
+	if machinecopy.Of(w.config.Run.Events) != nil {
+		w.config.Sends(client, requests.Asked{Client: o.Client, Number: int(o.Number), Name: o.Name, Server: o.Server, Key: o.Key, Value: o.Value, Old: o.Old})
+	}
+}
 
 // keepWhole follows the event that ends an operation. It gives an exported history all that the client has reported.
 func (w *Workload) keepWhole(o *operation, m *message) {
@@ -27,4 +38,5 @@ func (w *Workload) keepWhole(o *operation, m *message) {
 		text += "; it tried " + string(o.tried)
 	}
 	collector.SetText(text)
+	w.config.Run.Events.Add(stage.ClientBase+sim.ProcID(o.client), kind.Reported, "", "number", o.Number, "whole", string(o.answer))
 }

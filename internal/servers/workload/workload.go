@@ -26,6 +26,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/stage"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"
@@ -87,6 +88,7 @@ type Config struct {
 	Waits      func() bool                                      // reports whether the faults wait for that; Forms needs it
 	Struck     func() uint64                                    // returns the number of faults so far
 	Reached    func(who sim.ProcID, milestone string)           // is called at each milestone
+	Sends      func(client sim.ProcID, o requests.Asked)        // follows the event Invoked in an exported run
 	Requested  func(server sim.ProcID, operation string)        // is called when an operation begins
 	Triggered  func(line sim.Key, at sim.Time)                  // is called when a cue ends the pause of an operation
 	Gone       func(server sim.ProcID) bool                     // reports whether a server owes no answers

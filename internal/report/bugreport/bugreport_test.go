@@ -1,0 +1,73 @@
+//go:build unix
+
+package bugreport
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/run/kind"
+	"raftsim/internal/run/machinecopy"
+	"raftsim/scenarios/record"
+)
+
+const oddText = "it's $(echo x) ```\n# <b>"
+
+// filesOf returns the report of a run in which server 1 starts, has some events, and panics.
+func filesOf(noisy bool, events func(*record.Writer)) map[string][]byte {
+	w := new(record.Writer)
+	w.AddProcess(1, "server")
+	w.Add(1, kind.Command, "", "args", []string{"sh", "-c", `printf %s "$A$0"`, oddText}, "env", []string{"A=" + oddText})
+	events(w)
+	w.Add(1, kind.Panicked, "", "reason", oddText, "stack", "main.f()")
+	v := checker.Violation{Property: checker.Crash, Rule: "program-ended", Node: 1, Mark: oddText, Detail: oddText, Against: checker.Evidence{Kind: kind.Panicked}}
+	return Files(w.Finish(record.Summary{Noisy: noisy, Verdict: "violation", Findings: []record.Finding{{Violation: v}}}), machinecopy.Moment{})
+}
+
+func mustHave(t *testing.T, files map[string][]byte, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(string(files[FirstPage]), part) {
+			t.Errorf("the page lacks %q:\n%s", part, files[FirstPage])
+		}
+	}
+}
+
+func TestTextStaysText(t *testing.T) {
+	files := filesOf(false, func(*record.Writer) {})
+	out, err := exec.Command("sh", "-c", string(files["1/command"])).Output()
+	if err != nil || string(out) != oddText+oddText {
+		t.Errorf("the command prints %q, %v", out, err)
+	}
+	mustHave(t, files, "````sh\n", "````text\n"+oddText+"\n\nmain.f()\n````\n", "```` it's $(echo x) ``` ````", `\# \<b\>`)
+}
+
+func TestFaultsAreActions(t *testing.T) {
+	files := filesOf(false, func(w *record.Writer) {
+		w.Add(1, kind.Goroutine, "", "position", "db/tx.go:57", "for", 1500*time.Microsecond)
+		w.Add(1, kind.Link, "", "to", "2", "cut", true)
+		w.Add(2, kind.Link, "", "to", "1", "cut", true)
+		w.Add(3, kind.Link, "", "to", "1", "cut", true)
+		w.Add(1, kind.Ended, "", "how", "crash")
+		end := w.Add(1, kind.Ended, "", "how", "power")
+		w.AddEffect(end, 1, kind.DiskLoss, "", "file", "/d/b", "has", -1, "undone", []string{"rename", "/d/a", "/d/b"})
+	})
+	mustHave(t, files, "sleep 1.5 ms at `db/tx.go:57`", "Block traffic between 1 and 2, from 3 to 1.", "4. 0.000000 s: `kill -9` 1.",
+		"`rename(/d/a, /d/b)` was not synced by an `fsync` of the directory `/d`. `/d/b` is gone.")
+}
+
+func TestALongCaseStaysShort(t *testing.T) {
+	files := filesOf(true, func(w *record.Writer) {
+		name := "grant"
+		for number := 1; number <= 1000; number++ {
+			w.Add(2, kind.Invoked, "", "number", number, "what", name)
+			w.Add(2, kind.Request, "", "number", number, "name", name)
+			w.Add(2, kind.Completed, "", "number", number)
+			name = "put"
+		}
+	})
+	mustHave(t, files, "not fully shrunk", "15 of 1002 steps", "Send `grant`")
+}

@@ -1,0 +1,253 @@
+package bugreport
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/run/kind"
+	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/record"
+	"raftsim/sim"
+)
+
+// group says which steps compete for room on the first page.
+type group int
+
+const (
+	groupAlways group = iota
+	groupFault
+	groupDelay
+	groupRequest
+	groupUnanswered
+	groupNoise
+	groupRetry    // requests that fail after the faults have ended
+	groupTooEarly // reads that fail while the servers start
+)
+
+type step struct {
+	at        sim.Time
+	group     group
+	text      string
+	operation string // the name of a request
+}
+
+// steps returns what a person must do, up to the finding.
+func (r *report) steps() (all []step) {
+	last := slices.Max(append([]uint64{r.finding.Shows}, r.finding.Contradicts...))
+	hasBegun := false
+	for i := range r.Events {
+		e := &r.Events[i]
+		if last != 0 && e.Number > last {
+			break
+		}
+		g, text := r.stepOf(i)
+		if text == "" {
+			continue
+		}
+		if slices.Contains(r.finding.Contradicts, e.Number) {
+			g, text = groupAlways, text+" **This is a part of the failure.**"
+		}
+		hasBegun = hasBegun || g != groupUnanswered && e.Kind != kind.Command
+		name := r.partOf(e, kind.Request).Str("name")
+		if g == groupUnanswered && !hasBegun && name == "get" {
+			g = groupTooEarly
+		} else if g == groupUnanswered && e.At >= r.FaultsEnd {
+			g = groupRetry
+		}
+		all = append(all, step{at: e.At, group: g, text: text, operation: name})
+	}
+	return all
+}
+
+// chosen keeps the last steps of each group, and the last successes of each kind of request. A short case loses only
+// early failures and retries.
+func chosen(all []step) (kept []step) {
+	const fitOnPage, ofEachOperation = 80, 2
+	room := [...]int{groupAlways: len(all), groupFault: 35, groupDelay: 12, groupRequest: 12, groupUnanswered: 5, groupNoise: 3, groupRetry: 5, groupTooEarly: 0}
+	telling := slices.DeleteFunc(slices.Clone(all), func(s step) bool { return s.group >= groupRetry })
+	if len(telling) <= fitOnPage {
+		for g := range groupRetry {
+			room[g] = fitOnPage
+		}
+	}
+	successes := map[string]int{}
+	for _, s := range slices.Backward(all) {
+		room[s.group]--
+		if s.group == groupRequest {
+			successes[s.operation]++
+		}
+		if room[s.group] >= 0 || s.group == groupRequest && successes[s.operation] <= ofEachOperation {
+			kept = append(kept, s)
+		}
+	}
+	slices.Reverse(kept)
+	return kept
+}
+
+func numbered(steps []step) string {
+	var lines []string
+	for i, s := range steps {
+		number := fmt.Sprint(i+1, ". ")
+		lines = append(lines, number+seconds(s.at)+": "+strings.ReplaceAll(s.text, "\n", "\n"+strings.Repeat(" ", len(number))))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// stepOf returns "" if the event at a position is not a step.
+func (r *report) stepOf(i int) (group, string) {
+	e := &r.Events[i]
+	switch e.Kind {
+	case kind.Command:
+		return r.start(e)
+	case kind.Setup:
+		if e.Str("request") != "" {
+			return groupAlways, fmt.Sprintf("As setup, send %s to %s.", code(e.Str("request")), e.Str("server"))
+		}
+		return groupAlways, fmt.Sprintf("As setup for %s, run %s.", e.Proc, code(shellLine(e)))
+	case kind.Invoked:
+		return r.request(e)
+	case kind.Goroutine:
+		return groupDelay, delay(e)
+	case kind.Fault:
+		return fault(e)
+	case kind.Link:
+		return groupFault, r.links(i)
+	case kind.Ended:
+		if !r.isServer(e.Proc) {
+			return groupFault, ""
+		}
+		if e.Str("how") == "power" {
+			return groupFault, "Cut the power of " + e.Proc + "." + r.losses(i)
+		}
+	}
+	return groupFault, action(e)
+}
+
+// action returns the step for an event that needs no other events.
+func action(e *record.Event) string {
+	switch {
+	case e.Kind == kind.Ended && (e.Str("how") == "crash" || e.Str("how") == "removal"):
+		return "`kill -9` " + e.Proc + "."
+	case e.Kind == kind.Signalled && e.Str("signal") == "SIGTERM":
+		return "Send SIGTERM to " + e.Proc + "."
+	case e.Kind == kind.Paused:
+		return "Send SIGSTOP to " + e.Proc + "."
+	case e.Kind == kind.Resumed:
+		return "Send SIGCONT to " + e.Proc + "."
+	case e.Kind == kind.Led:
+		return "Wait until " + e.Proc + " is the leader."
+	case e.Kind == kind.Operated:
+		return map[string]string{
+			"retire":    "Remove " + e.Proc + " from the members of the cluster.",
+			"reinstate": "Keep " + e.Proc + " as a member, or add it again.",
+			"replace":   "Replace " + e.Proc + " by a new member on the same host, and add that to the cluster.",
+			"rejoined":  "Add " + e.Proc + " to the members of the cluster again.",
+		}[e.Str("action")]
+	case e.Kind == kind.DiskWiped:
+		return "Delete all data of " + e.Proc + "."
+	case e.Kind == kind.DiskCorrupted:
+		return fmt.Sprintf("On %s, corrupt the bytes %d to %d of %s.", e.Proc, e.Int("from"), e.Int("to"), code(e.Str("file")))
+	case e.Str("unsynced") != "":
+		return fmt.Sprintf("On %s, let the `fsync` of %s fail.", e.Proc, code(e.Str("unsynced")))
+	case e.Kind == kind.Panicked, e.Str("exemption") != "":
+		line, _, _ := strings.Cut(e.Str("reason"), "\n")
+		return fmt.Sprintf("See %s report %s.", e.Proc, code(shortened(line)))
+	}
+	return ""
+}
+
+func (r *report) start(e *record.Event) (group, string) {
+	if !r.isServer(e.Proc) {
+		return groupFault, ""
+	}
+	before := r.startBefore(e)
+	if before == nil {
+		return groupAlways, "Start " + e.Proc + "."
+	}
+	g, text := groupFault, "Start "+e.Proc+" again"
+	if !slices.Equal(e.Strs("versions"), before.Strs("versions")) {
+		g, text = groupAlways, text+", now built from "+codes(e.Strs("versions"))
+	}
+	if shellLine(e) != shellLine(before) {
+		text += ", now as " + code(shellLine(e))
+	}
+	return g, text + "."
+}
+
+// partOf returns another event of the same operation, or an empty event.
+func (r *report) partOf(e *record.Event, kind string) *record.Event {
+	return cmp.Or(r.calls[call{client: e.Proc, kind: kind, number: e.Int("number")}], new(record.Event))
+}
+
+func (r *report) request(e *record.Event) (group, string) {
+	sent, done, failed := r.partOf(e, kind.Request), r.partOf(e, kind.Completed), r.partOf(e, kind.Failed)
+	what := code(shortened(e.Str("what")))
+	if whole := sent.Str("request"); whole != "" {
+		what += " as " + code(shortened(whole))
+	}
+	text := fmt.Sprintf("Send %s to %s (%s#%d). ", what, cmp.Or(sent.Str("server"), "a server"), e.Proc, e.Int("number"))
+	switch {
+	case done.Kind != "":
+		return groupRequest, text + fmt.Sprintf("Result from %s at %s: %s.", campaign.Markdown(done.Str("server")), seconds(done.At), code(shortened(done.Str("answer"))))
+	case failed.Kind != "":
+		return groupUnanswered, text + fmt.Sprintf("Error at %s: %s.", seconds(failed.At), code(failed.Str("error")))
+	}
+	return groupUnanswered, text + "It gets no response."
+}
+
+func delay(e *record.Event) string {
+	passages := "once"
+	if e.Int("times") > 1 {
+		passages = fmt.Sprintf("for up to %d passages", e.Int("times"))
+	}
+	return fmt.Sprintf("In %s, sleep %s at %s, before that line, %s. It is in %s.", e.Proc, millis(e.Int("for")), code(e.Str("position")), passages, code(e.Str("place")))
+}
+
+// fault leaves out the faults whose effects are steps. It quotes the description of a fault that has no words here.
+func fault(e *record.Event) (group, string) {
+	who, length := strings.Join(e.Strs("strikes"), ", "), millis(e.Int("for"))
+	switch e.Str("name") {
+	case "crash-at", "power-at", "term-at", "blackout", "crash-loop", "pause", "goroutine", "upgrade", "depose", "sync-fails",
+		"isolate", "split", "cut", "partition", "repartition", "torn", "names", "landed", "early-size", "early-pages":
+		return groupFault, ""
+	case "stall":
+		return groupFault, fmt.Sprintf("On %s, let no `fsync` return for %s.", who, length)
+	case "slow-sync":
+		return groupNoise, fmt.Sprintf("On %s, delay one `fsync` by %s.", who, length)
+	}
+	text := "Arrange that " + campaign.Markdown(e.Text) + "."
+	if e.Int("message") != 0 {
+		return groupNoise, text
+	}
+	return groupFault, text
+}
+
+// links returns one step for all links that change together, at the first of them.
+func (r *report) links(first int) string {
+	if first > 0 && r.Events[first-1].Kind == kind.Link {
+		return ""
+	}
+	changed := r.Events[first:]
+	if end := slices.IndexFunc(changed, func(e record.Event) bool { return e.Kind != kind.Link }); end >= 0 {
+		changed = changed[:end]
+	}
+	var ways [2][]string // by the value cut
+	for i, e := range changed {
+		cut, to := e.Int("cut"), e.Str("to")
+		back := slices.IndexFunc(changed, func(b record.Event) bool { return b.Proc == to && b.Str("to") == e.Proc && b.Int("cut") == cut })
+		if back < 0 {
+			ways[cut] = append(ways[cut], "from "+e.Proc+" to "+to)
+		} else if back > i {
+			ways[cut] = append(ways[cut], "between "+e.Proc+" and "+to)
+		}
+	}
+	var parts []string
+	for cut, verb := range []string{"Unblock", "Block"} {
+		if len(ways[cut]) > 0 {
+			parts = append(parts, verb+" traffic "+strings.Join(ways[cut], ", ")+".")
+		}
+	}
+	return strings.Join(parts, " ")
+}

@@ -1,0 +1,24 @@
+package kind
+
+// Runs of real servers have these.
+const (
+	// Signalled: a server gets a signal. Values: signal (SIGTERM or SIGKILL).
+	Signalled = "signalled"
+	// Operated: an operator acts on a server. Values: action, client.
+	Operated = "operated"
+	// Goroutine: a goroutine or thread begins to stand still. Values: place, position (file:line), for, times (the most passages that are delayed).
+	Goroutine = "goroutine"
+)
+
+// Only a run for export --folder has these. They have no text.
+const (
+	// Command follows Started. Values: args, env and files (what cluster.toml sets), address, versions (a list),
+	// delay and sync (the usual times of a packet and of a sync).
+	Command = "command"
+	// Setup: a step of cluster.toml prepares the server. Values: request and server, or else args and env.
+	Setup = "setup"
+	// Request follows Invoked. Values: number, name, server, request ("" for a user's client program).
+	Request = "request"
+	// Reported follows the end of an operation. Values: number, whole (the client's result as JSON).
+	Reported = "reported"
+)
