@@ -223,7 +223,6 @@ var table = []room{
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{"internal/servers/...", "internal/crash/...", "internal/bundle", "internal/store/plaindata"}},
 	{name: "internal/gotest", floor: 6, below: 6, imports: []string{"internal/crash/...", "internal/bundle"}},
 
-	{name: ".", floor: 7}, // only a comment
 	{name: "cmd/simrun/cli", floor: 7, below: 7},
 	{name: "cmd/simrun", floor: 7, below: 7, imports: []string{"cmd/simrun/cli", "internal/command"}},
 	{name: "internal/command internal/dev/knownbugs", floor: 7, below: 7, imports: []string{"cmd/simrun/cli"}},

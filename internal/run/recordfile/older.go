@@ -18,5 +18,8 @@ func olderParts(v *checker.Violation) checker.Parts {
 	if v.Rule == "not-linearizable" && strings.Contains(v.Mark, " ") { // a single word only names the operation
 		p.Headline = v.Mark
 	}
+	if v.Rule == "own-judge" {
+		_, p.Headline, _ = strings.Cut(strings.TrimSuffix(v.Detail, p.OnCase), " says that ")
+	}
 	return p
 }
