@@ -25,6 +25,8 @@ The steps do not need raftsim, but it has not tried them on real machines. Times
 	onSteps = `Real machines have other timing. Keep the order, make sleeps and outages longer if needed, and rename the servers if another one leads.
 Clients (c1, c2, ...) work in parallel, so a step does not wait for the response of the step before it.
 Some steps show what a request or an arranged fault just before them does.`
+	onDiskModels = `The simulator has two models of a power loss. The model posix keeps only what fsync(2) promises, and the model ext4 keeps more,
+as that file system does. The simulator has tried both`
 	onFiles = `**The disks are simulated.** No real file system wrote these files, and a simulated power loss can drop any change that was not synced.
 Each server's folder has its disk (files), its output (log), its stacks (goroutines) and its command line (command).
 The file history has all requests and responses, and events has all faults. With raftsim and the same setup, case.seed repeats the run.`
@@ -71,6 +73,9 @@ func Files(rec *record.Record, at machinecopy.Moment) map[string][]byte {
 	}
 	r.add("# " + campaign.Markdown(title(r.finding)))
 	r.add(introduction)
+	if remark := r.finding.Parts.OnCase; remark != "" {
+		r.add(onDiskModels + campaign.Markdown(remark) + ".")
+	}
 	r.addVersions()
 	r.addStarts()
 	r.add("## Steps", onSteps)
@@ -86,9 +91,6 @@ func Files(rec *record.Record, at machinecopy.Moment) map[string][]byte {
 	r.add(numbered(shown))
 	r.addResult(why)
 	r.add("## Files", "The files show this moment of the run: "+code(at.Folder())+".\n"+onFiles)
-	if remark := r.finding.Parts.OnCase; remark != "" {
-		r.add("The disk model posix keeps only what fsync(2) promises, and ext4 keeps more. The simulator has tried both" + campaign.Markdown(remark) + ".")
-	}
 	files[FirstPage] = []byte(strings.TrimSuffix(r.text.String(), "\n"))
 	return files
 }

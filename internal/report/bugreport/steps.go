@@ -61,8 +61,8 @@ func (r *report) steps() (all []step) {
 	return all
 }
 
-// chosen keeps the last steps of each group, and the last successes of each kind of request. A short case loses only
-// early failures and retries.
+// chosen keeps the last steps of each group, and the last successes and failures of each kind of request, because a failed one
+// can take effect too. A short case loses only early failures and retries.
 func chosen(all []step) (kept []step) {
 	const fitOnPage, ofEachOperation = 80, 2
 	room := [...]int{groupAlways: len(all), groupFault: 35, groupDelay: 12, groupRequest: 12, groupUnanswered: 5, groupNoise: 3, groupRetry: 5, groupTooEarly: 0}
@@ -72,13 +72,13 @@ func chosen(all []step) (kept []step) {
 			room[g] = fitOnPage
 		}
 	}
-	successes := map[string]int{}
+	later := map[step]int{} // by group and operation
 	for _, s := range slices.Backward(all) {
 		room[s.group]--
-		if s.group == groupRequest {
-			successes[s.operation]++
-		}
-		if room[s.group] >= 0 || s.group == groupRequest && successes[s.operation] <= ofEachOperation {
+		alike := step{group: s.group, operation: s.operation}
+		later[alike]++
+		isRequest := s.group == groupRequest || s.group == groupUnanswered
+		if room[s.group] >= 0 || isRequest && later[alike] <= ofEachOperation {
 			kept = append(kept, s)
 		}
 	}
