@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"raftsim/internal/report/summary"
+	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 )
 
@@ -29,12 +30,20 @@ var faultFamilies = []struct {
 	{"member changes", []string{"fault_members", "fault_aim_members"}},
 }
 
-// addPlainPass adds the faults and the checks to the summary, if the campaign has runs of Raft.
-func addPlainPass(sum *summary.Summary, s *campaign.Summary) {
-	if !slices.ContainsFunc(s.Totals, func(t campaign.Totals) bool { return t.Runs > 0 && t.Own == nil }) {
+// addPlainPass adds the faults and the checks of the runs of Raft to the summary, unless no run has passed.
+func (a *app) addPlainPass(sum *summary.Summary, s *campaign.Summary) {
+	ofRaft := *s
+	ofRaft.Totals = make([]campaign.Totals, len(s.Totals))
+	for i, name := range s.Scenarios {
+		scenario, err := a.cat.Lookup(name)
+		if err == nil && scenario.Protocol == nil {
+			ofRaft.Totals[i] = s.Totals[i]
+		}
+	}
+	counts := countMap(ofRaft.Counters())
+	if counts["runs"] == 0 || s.Verdicts[scenarios.Pass] == 0 {
 		return
 	}
-	counts := countMap(s.Counters())
 	for _, family := range faultFamilies {
 		if slices.ContainsFunc(family.counters, func(name string) bool { return counts[name] > 0 }) {
 			sum.Faults = append(sum.Faults, family.words)

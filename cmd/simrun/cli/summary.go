@@ -48,7 +48,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		sum.Lines = append(sum.Lines, counted(n, "older seed file")+": "+a.program()+" replay "+campaign.Quoted(f.out))
 	}
 	if sum.Passed && sum.Evidence == nil {
-		addPlainPass(sum, s)
+		a.addPlainPass(sum, s)
 	}
 	if sum.Passed && f.seedLooksLikeCount() {
 		sum.Lines = append(sum.Lines, fmt.Sprintf("--seeds %[1]s is one seed; for %[1]s seeds, write --seeds 1-%[1]s", f.seeds))
