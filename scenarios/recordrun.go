@@ -17,7 +17,6 @@ import (
 //
 // w may be nil. Otherwise it must be new, and may have a Limit and a Stream. If the run does not fit
 // and the events before its violation were dropped, Record runs the case again, without the Stream.
-// With an Observer the record has no Build, because that hash can need programs that the case never starts.
 // stop is RunOptions.Stop.
 func (r *Runner) Record(c *Case, w *record.Writer, stop sim.Stopper) (*record.Record, *Result, error) {
 	system, err := r.catalogue.Describe(c.Scenario)
@@ -56,7 +55,7 @@ func (r *Runner) recordOnce(c *Case, system *Description, w *record.Writer, stop
 	if err != nil {
 		return nil, nil, err
 	}
-	if w.Observer == nil {
+	if !w.NoBuild {
 		s.Build, _ = r.catalogue.BuildOf(c) // the run has reported an error
 	}
 	rec := w.Finish(s)

@@ -34,7 +34,7 @@ func GuardedRecord(cat *scenarios.Catalogue, c *scenarios.Case, w *record.Writer
 	var rec *record.Record
 	r := scenarios.NewRunner(cat)
 	_ = r.Prepare(c) // as in GuardedBy
-	if w == nil || w.Observer == nil {
+	if w == nil || !w.NoBuild {
 		_, _ = cat.BuildOf(c)
 	}
 	_, err := guarded(c, cat.Traits(c.Scenario), hang, nil, func(stop sim.Stopper) (res *scenarios.Result, err error) {

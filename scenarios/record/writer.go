@@ -29,6 +29,8 @@ type Writer struct {
 	Stream func(*Event)
 	// Observer is for package stage. It may be nil.
 	Observer Observer
+	// NoBuild leaves Summary.Build empty. That hash can need programs that the case never starts.
+	NoBuild bool
 
 	record Record
 	number uint64

@@ -14,7 +14,7 @@ func TestCommandText(t *testing.T) {
 	app := &Custom{AppName: "tally", Choices: []Choice{{Text: "add", Weight: 1, Write: true, Command: func(dst []byte, client, seq uint64) ([]byte, any) {
 		return append(dst, 0, byte(client), byte(seq)), map[string]uint64{"by": seq}
 	}}}}
-	custom := &customSession{app: app, last: []int{-1, -1, -1}}
+	custom := &customSession{app: app, last: []int{-1, -1, -1}, outputs: make([][]any, 3)}
 	for seq := uint64(1); seq < 4; seq++ {
 		if _, err := custom.Invoke(2, seq, 1, 0, nil); err != nil {
 			t.Fatal(err)

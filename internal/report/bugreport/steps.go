@@ -132,6 +132,8 @@ func action(e *record.Event) string {
 		return "`kill -9` " + e.Proc + "."
 	case e.Kind == kind.Signalled && e.Str("signal") == "SIGTERM":
 		return "Send SIGTERM to " + e.Proc + "."
+	case e.Kind == kind.Paused && e.Int("frozen") != 0:
+		return "Send SIGSTOP to " + e.Proc + ". Hold back the other servers' packets to it until just after SIGCONT, so that clients reach it first."
 	case e.Kind == kind.Paused:
 		return "Send SIGSTOP to " + e.Proc + "."
 	case e.Kind == kind.Resumed:
@@ -193,6 +195,8 @@ func (r *report) request(e *record.Event) (group, string) {
 		return groupRequest, text + fmt.Sprintf("Result from %s at %s: %s.", campaign.Markdown(done.Str("server")), seconds(done.At), code(shortened(done.Str("answer"))))
 	case failed.Kind != "":
 		return groupUnanswered, text + fmt.Sprintf("Error at %s: %s.", seconds(failed.At), code(failed.Str("error")))
+	case r.partOf(e, kind.Abandoned).Int("failed") != 0:
+		return groupUnanswered, text + "It is refused."
 	}
 	return groupUnanswered, text + "It gets no response."
 }
@@ -202,7 +206,7 @@ func delay(e *record.Event) string {
 	if e.Int("times") > 1 {
 		passages = fmt.Sprintf("for up to %d passages", e.Int("times"))
 	}
-	return fmt.Sprintf("In %s, sleep %s at %s, before that line, %s. It is in %s.", e.Proc, millis(e.Int("for")), code(e.Str("position")), passages, code(e.Str("place")))
+	return fmt.Sprintf("In %s, sleep %s at %s, before the operation there, %s. It is in %s.", e.Proc, millis(e.Int("for")), code(e.Str("position")), passages, code(e.Str("place")))
 }
 
 // fault leaves out the faults whose effects are steps. It quotes the description of a fault that has no words here.

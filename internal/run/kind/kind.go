@@ -24,7 +24,7 @@ const (
 	Fault = "fault"
 	// Ended: a process ends. Values: how (crash, power, panic, halt or removal).
 	Ended = "ended"
-	// Paused and Resumed: a machine stands still, and goes on.
+	// Paused and Resumed: a machine stands still, and goes on. Values: [frozen] (1 if the packets of other servers come only after the pause).
 	Paused  = "paused"
 	Resumed = "resumed"
 	// DiskLoss: a power loss has changed a file. Its cause is the event Ended. Values: file, had and

@@ -44,7 +44,7 @@ type snapshot struct {
 // NewCollector returns a collector for one run.
 func NewCollector(moments ...Moment) *Collector {
 	c := &Collector{texts: map[uint64]string{}}
-	c.Events = &record.Writer{Limit: math.MaxInt, Observer: c, Stream: func(e *record.Event) { c.lastEvent = e.Number }}
+	c.Events = &record.Writer{Limit: math.MaxInt, Observer: c, NoBuild: true, Stream: func(e *record.Event) { c.lastEvent = e.Number }}
 	byTime := func(a, b Moment) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Last(), b.Last())) }
 	for _, m := range slices.Compact(slices.SortedFunc(slices.Values(moments), byTime)) {
 		c.snapshots = append(c.snapshots, snapshot{Moment: m, ended: map[string]uint64{}})

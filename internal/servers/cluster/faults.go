@@ -113,7 +113,12 @@ func (w *world) PowerLoss(id sim.ProcID, down time.Duration) { w.node(id).kill(s
 
 func (w *world) Pause(id sim.ProcID) {
 	n := w.node(id)
-	if n.held++; n.held == 1 {
+	n.held++
+	switch {
+	case n.held > 1:
+	case w.stage.Kernel.Now() < n.frozen.until:
+		w.note(id, kind.Paused, "is paused", "frozen", 1)
+	default:
 		w.note(id, kind.Paused, "is paused")
 	}
 }
