@@ -19,6 +19,8 @@ type Availability struct {
 	Share      float64         `json:"share"`                   // from 0 to 1
 	Outage     evidence.Outage `json:"longest_outage,omitzero"` // older stores have none
 	View       string          `json:"view,omitempty"`          // the command that shows the run of Outage
+
+	isOfServers bool
 }
 
 // availability returns nil for a night without operations.
@@ -35,6 +37,7 @@ func availability(night *store.Night, p Place) *Availability {
 		a.Succeeded += answered
 		if a.Outage.Length > 0 && counts.Outage == a.Outage {
 			a.View = p.viewCommand(a.Outage, &plan.Plan)
+			a.isOfServers = plan.Build.Servers != ""
 		}
 	}
 	if a.Operations == 0 {
@@ -46,6 +49,10 @@ func availability(night *store.Night, p Place) *Availability {
 
 // viewCommand returns the command that shows the run of an outage, or "" if no command is safe to paste.
 func (p Place) viewCommand(o evidence.Outage, plan *store.Plan) string {
+	namesServers := strings.Contains(p.Call, " --cluster") || strings.Contains(p.Call, " --bundle")
+	if plan.Build.Servers != "" && !namesServers { // the built-in Raft has scenarios with the same names
+		p.Call += " --cluster ."
+	}
 	for flag := range strings.FieldsSeq(plan.Build.Draws) { // without these, the seed draws another run
 		key, value, _ := strings.Cut(flag, "=")
 		isKnown := key == "--faults" || key == "--only-operations"
@@ -70,6 +77,9 @@ func (a *Availability) words() string {
 	if o := a.Outage; o.Length > 0 {
 		text += line(" The longest outage lasted %.3f s of virtual time, from %.3f s in %s seed %s.",
 			seconds(o.Length), seconds(o.From), name(o.Scenario), scenarios.FormatSeed(o.Seed))
+	}
+	if a.isOfServers {
+		text += " That seed repeats only with the campaign's cluster.toml and flags, such as --setting."
 	}
 	return text
 }

@@ -24,6 +24,13 @@ func TestAvailability(t *testing.T) {
 		t.Errorf("an older store: %q, %q", o.Availability, o.ViewOutage)
 	}
 
+	ofServers := &store.Plan{Build: store.Build{Servers: "1"}}
+	for _, call := range []string{"simrun", "simrun --cluster a.toml"} {
+		if got := (Place{Call: call}).viewCommand(evidence.Outage{Scenario: "mixed"}, ofServers); strings.Count(got, "--cluster") != 1 {
+			t.Errorf("for real servers: %s", got)
+		}
+	}
+
 	plan.Build.Draws = "--faults=kill"
 	if got := (Place{Call: "simrun --faults kill"}).viewCommand(evidence.Outage{Scenario: "stock"}, &plan.Plan); strings.Count(got, "--faults") != 1 {
 		t.Errorf("the call has the flag already: %s", got)

@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"raftsim/internal/run/behaviour"
 	"raftsim/scenarios"
@@ -66,25 +65,5 @@ func TestProgramsFollowTheParsedSeedFile(t *testing.T) {
 	_, err := catalogueOf(t, s).ParseSeedFile("a.seed", fmt.Appendf(nil, file, fmt.Sprint("run.behaviour = ", behaviour.Newest+1)))
 	if err == nil || !strings.Contains(err.Error(), "a.seed:7: run.behaviour") || !strings.Contains(err.Error(), "newer simrun") {
 		t.Errorf("a newer version gives %v", err)
-	}
-}
-
-// A small case for a crash may have no acknowledged write. After the fix it must pass, and its fault must count, also if its window is longer than the recovery.
-func TestCaseWithoutAWriteHasAVerdict(t *testing.T) {
-	s := systemOf(t, "")
-	cat := catalogueOf(t, s)
-	for _, lines := range []string{"crash-at n1 #0 = at 1s for 100ms", "crash-at n1 #0 = at 1s for 2s\nop c1 t0 = put k0 at n1 from 2s"} {
-		file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, 30*time.Second, lines)))
-		if err != nil {
-			t.Fatal(err)
-		}
-		file.Case.ListedOperations, file.Case.Options.Run.Behaviour = true, behaviour.Newest
-		res, err := scenarios.NewRunner(cat).Run(file.Case, scenarios.RunOptions{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if res.Verdict != scenarios.Pass || res.Evidence.Struck != 1 {
-			t.Errorf("%s: %v, with %d runs whose fault counts", lines, res.Verdict, res.Evidence.Struck)
-		}
 	}
 }

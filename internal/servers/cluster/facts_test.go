@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -127,6 +128,26 @@ func TestTheDiskNamesALoss(t *testing.T) {
 		r := styled(t, "-quirk="+c.quirk, "", c.lines)
 		if !slices.Equal(r.identities(), []string{c.identity}) || r.Violations[0].Earlier != c.earlier {
 			t.Errorf("%+v: got %+v", c, r.Violations)
+		}
+	}
+}
+
+// A small case for a crash may have no acknowledged write. After the fix it must pass, and its fault must count, also if its window is longer than the recovery.
+func TestCaseWithoutAWriteHasAVerdict(t *testing.T) {
+	s := systemOf(t, "")
+	cat := catalogueOf(t, s)
+	for _, lines := range []string{"crash-at n1 #0 = at 1s for 100ms", "crash-at n1 #0 = at 1s for 2s\nop c1 t0 = put k0 at n1 from 2s"} {
+		file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, 30*time.Second, lines)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		file.Case.ListedOperations, file.Case.Options.Run.Behaviour = true, behaviour.Newest
+		res, err := scenarios.NewRunner(cat).Run(file.Case, scenarios.RunOptions{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if res.Verdict != scenarios.Pass || res.Evidence.Struck != 1 {
+			t.Errorf("%s: %v, with %d runs whose fault counts", lines, res.Verdict, res.Evidence.Struck)
 		}
 	}
 }
