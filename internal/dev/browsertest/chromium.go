@@ -85,6 +85,14 @@ func New(t testing.TB) *Chromium {
 // Call calls a method of the protocol and returns its result.
 func (c *Chromium) Call(method string, parameters map[string]any) json.RawMessage {
 	c.t.Helper()
+	result, err := c.try(method, parameters)
+	must(c.t, err)
+	return result
+}
+
+// try is Call, but returns the error with which the browser refuses the call.
+func (c *Chromium) try(method string, parameters map[string]any) (json.RawMessage, error) {
+	c.t.Helper()
 	c.last++
 	message := map[string]any{"id": c.last, "method": method, "params": parameters}
 	if c.Session != "" {
@@ -106,9 +114,9 @@ func (c *Chromium) Call(method string, parameters map[string]any) json.RawMessag
 			case a.ID != c.last:
 				continue
 			case a.Error != nil:
-				c.t.Fatalf("%s: %s", method, a.Error.Message)
+				return nil, fmt.Errorf("%s: %s", method, a.Error.Message)
 			}
-			return a.Result
+			return a.Result, nil
 		case <-time.After(2 * time.Minute):
 			c.t.Fatalf("%s: no answer in 2 minutes", method)
 		}
@@ -137,21 +145,36 @@ func (c *Chromium) Open(address string, width, height int, dark bool) {
 // Run evaluates JavaScript in the page and returns its value as text. It fails if a script of the page has failed.
 func (c *Chromium) Run(script string) string {
 	c.t.Helper()
+	value, err := c.evaluate(script)
+	must(c.t, err)
+	return value
+}
+
+// evaluate is Run, but returns an error if the browser could not run the script to its end.
+func (c *Chromium) evaluate(script string) (string, error) {
+	c.t.Helper()
+	response, err := c.try("Runtime.evaluate", map[string]any{"expression": "if (window.failure) throw new Error(failure);\n" + script, "returnByValue": true, "awaitPromise": true})
+	if err != nil {
+		return "", err
+	}
 	var result struct {
 		Result           struct{ Value any }
 		ExceptionDetails *struct{ Exception struct{ Description string } }
 	}
-	must(c.t, json.Unmarshal(c.Call("Runtime.evaluate", map[string]any{"expression": "if (window.failure) throw new Error(failure);\n" + script, "returnByValue": true, "awaitPromise": true}), &result))
+	must(c.t, json.Unmarshal(response, &result))
 	if result.ExceptionDetails != nil {
 		c.t.Fatalf("%s\n%s", script, result.ExceptionDetails.Exception.Description)
 	}
-	return fmt.Sprint(result.Result.Value)
+	return fmt.Sprint(result.Result.Value), nil
 }
 
-// Wait waits until an expression is true.
+// Wait waits until an expression is true. The browser refuses scripts while it changes to another page, so Wait then asks again.
 func (c *Chromium) Wait(condition string) {
 	c.t.Helper()
-	for end := time.Now().Add(3 * time.Minute); c.Run("!!("+condition+")") != "true"; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(3 * time.Minute); ; time.Sleep(50 * time.Millisecond) {
+		if value, _ := c.evaluate("!!(" + condition + ")"); value == "true" {
+			return
+		}
 		if time.Now().After(end) {
 			c.t.Fatalf("not true in 3 minutes: %s\nthe page says: %s", condition, c.Run("document.body.innerText.slice(0, 1000)"))
 		}
