@@ -92,6 +92,9 @@ func (c *comparison) lossOf(name string) (l Loss, changed bool) {
 	l.Before, l.After = old.data, now.data
 	l.Times = old.past.timesOf(diff.lost)
 	l.Syncing = old.syncing
+	if then := old.past.pathAt(l.FirstWrite); then != "" && then != name {
+		l.WrittenAs = c.path(then)
+	}
 	return l, true
 }
 

@@ -33,6 +33,8 @@ type Loss struct {
 	// Undone is the change of a directory that is lost, as a call and its paths: "rename" with two, or "unlink" with one.
 	// "name" stands for any call that has given File its name. It is nil if only contents are lost.
 	Undone []string
+	// WrittenAs is the path to which the first lost bytes were written, if a rename has changed it since. See NoteRename.
+	WrittenAs string
 
 	// The other fields follow the file, if it survives with another name.
 	Before, After []byte // the contents without holes; valid during the call
@@ -80,6 +82,29 @@ type pastWrite struct {
 	extent // in the file with its holes
 	at     sim.Time
 	mapped bool
+	path   string // of the file at that time; "" if the disk has seen no rename since
+}
+
+// NoteRename must come before a keeper renames a file or a directory. A watched disk then remembers to which paths the
+// earlier writes went.
+func (d *Disk) NoteRename() {
+	if !d.Watched() {
+		return
+	}
+	for _, e := range d.listing() {
+		writes := e.node.past.writes
+		for i := len(writes) - 1; i >= 0 && writes[i].path == ""; i-- {
+			writes[i].path = e.name
+		}
+	}
+}
+
+// pathAt returns pastWrite.path of the first write at a time.
+func (p *past) pathAt(t sim.Time) string {
+	if i := slices.IndexFunc(p.writes, func(w pastWrite) bool { return w.at == t }); i >= 0 {
+		return p.writes[i].path
+	}
+	return ""
 }
 
 // NoteMapped says that the last write came from a mapping.
@@ -112,7 +137,7 @@ func (p *past) forget(lost extents) {
 			continue
 		}
 		for _, rest := range (extents{}).add(w.from, lost[first].from).add(lost[end-1].to, w.to) {
-			left = append(left, pastWrite{extent: rest, at: w.at, mapped: w.mapped})
+			left = append(left, pastWrite{extent: rest, at: w.at, mapped: w.mapped, path: w.path})
 		}
 	}
 	p.writes, p.failed = left, Never

@@ -54,9 +54,11 @@ func TestFaultsAreActions(t *testing.T) {
 		w.Add(1, kind.Ended, "", "how", "crash")
 		end := w.Add(1, kind.Ended, "", "how", "power")
 		w.AddEffect(end, 1, kind.DiskLoss, "", "file", "/d/b", "has", -1, "undone", []string{"rename", "/d/a", "/d/b"})
+		w.AddEffect(end, 1, kind.DiskLoss, "", "file", "/d/c", "has", 0, "written", 0, "written-as", "/d/c.tmp")
 	})
 	mustHave(t, files, "sleep 1.5 ms at `db/tx.go:57`", "Block traffic between 1 and 2, from 3 to 1.", "4. 0.000000 s: `kill -9` 1.",
-		"`rename(/d/a, /d/b)` was not synced by an `fsync` of the directory `/d`. `/d/b` is gone.")
+		"`rename(/d/a, /d/b)` was not synced by an `fsync` of the directory `/d`. `/d/b` is gone.",
+		"`write` to `/d/c.tmp` at 0.000000 s was not synced: no `fsync` followed. `/d/c` has 0 bytes afterwards.")
 }
 
 func TestALongCaseStaysShort(t *testing.T) {

@@ -56,7 +56,7 @@ func loss(e *record.Event) (cause, result string) {
 	call := "`ftruncate` or `fallocate` of " + file
 	switch {
 	case e.Value("written") != nil:
-		call = fmt.Sprintf("`write` to %s at %s", file, seconds(sim.Time(e.Int("written"))))
+		call = fmt.Sprintf("`write` to %s at %s", code(cmp.Or(e.Str("written-as"), e.Str("file"))), seconds(sim.Time(e.Int("written"))))
 	case e.Int("mapped") != 0:
 		call = "store to the `mmap` of " + file
 	}

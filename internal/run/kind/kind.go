@@ -32,7 +32,7 @@ const (
 	// [from] and [to] (the offsets around the lost bytes), [written] and [last-written] (when these were written),
 	// [synced] (when the file was last synced), [sync-failed] (a time), [syncing] and [mapped] (1 if a sync was under way,
 	// and for stores to a mapping), [holds] (a list of clients' values that the file no longer has), [keys] (one for each),
-	// [reverted] (1 if the damaged bytes only bring back the previous contents of the file), [undone] (see disk.Loss).
+	// [reverted] (1 if the damaged bytes only bring back the previous contents of the file), [undone] and [written-as] (see disk.Loss).
 	DiskLoss = "disk-loss"
 	// DiskCorrupted: a fault has changed synced bytes of a file, or made them unreadable. Values: as for DiskLoss.
 	DiskCorrupted = "disk-corrupted"

@@ -36,6 +36,9 @@ func (n *node) noteLoss(l disk.Loss) {
 	if l.Undone != nil {
 		e.values = append(e.values, "undone", l.Undone)
 	}
+	if l.WrittenAs != "" {
+		e.values = append(e.values, "written-as", l.WrittenAs)
+	}
 	if l.Damaged > 0 {
 		e.values = append(e.values, "damaged", l.Damaged)
 	}

@@ -192,3 +192,21 @@ func TestLossesSayHowTheBytesWereWritten(t *testing.T) {
 		}
 	}
 }
+
+func TestALossNamesThePathOfItsWrite(t *testing.T) {
+	for _, c := range []struct{ script, file, writtenAs string }{
+		{"append d/a x; mv d/a d/b; mv d/b d/c; sync d", "/d/c", "/d/a"},
+		{"append d/a x; mv d e; sync .", "/e/a", "/d/a"},
+		{"mv d/a d/b; sync d; append d/b x", "/d/b", ""},
+		{"append d/a x; mv other d/b; sync d; sync .", "/d/a", ""},
+	} {
+		m := newMachine(t, POSIX)
+		losses := m.watch()
+		m.do("mkdir d; write d/a old; write other old; syncall")
+		m.do(c.script)
+		m.disk.PowerLoss()
+		if l := losses[c.file]; l.Lost.To == 0 || l.WrittenAs != c.writtenAs {
+			t.Errorf("%s: %q was written as %q, want %q", c.script, l.Text, l.WrittenAs, c.writtenAs)
+		}
+	}
+}

@@ -141,6 +141,7 @@ func (fs *FS) Rename(oldDir *File, oldPath string, newDir *File, newPath string,
 	if fs.config.Model == Ext4 && replaced != nil && n.dirty {
 		fs.begin(syncing{file: n, flush: true})
 	}
+	fs.config.Disk.NoteRename()
 	fs.change(change{from: from.slot, to: to.slot, inode: n})
 	return 0
 }
