@@ -40,7 +40,7 @@ type Config struct {
 	Build func(ctx context.Context, ready func(scenario int)) error
 	// BuildRest compiles what no run needs, after all runs. Its error is that of the campaign. It may be nil.
 	BuildRest func(context.Context) error
-	// StopAt has properties ("ES") and rules ("ES/two-votes-in-term"). The campaign ends with the
+	// StopAt has properties ("ES") and rules ("ES/two-votes-in-term"); "violation" stands for all rules. The campaign ends with the
 	// first run that breaks one of them. Without shrinking, it leaves the findings of real servers unconfirmed.
 	StopAt   []string
 	KeepRuns int // number of runs to list in the summary, from the first on

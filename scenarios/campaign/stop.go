@@ -49,7 +49,7 @@ func (t *team) endsAtOnce(scenario string) bool {
 
 // stopsAt reports whether one of the properties and rules of Config.StopAt covers a signature.
 func stopsAt(names []string, signature string) bool {
-	return slices.ContainsFunc(names, func(name string) bool { return isAbout(checker.CurrentSignature(name), signature) })
+	return slices.Contains(names, "violation") || slices.ContainsFunc(names, func(name string) bool { return isAbout(checker.CurrentSignature(name), signature) })
 }
 
 // StoppedBy returns the rule that has ended a campaign with this Config.StopAt, or nil. Another rule may name that run.

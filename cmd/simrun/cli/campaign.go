@@ -113,7 +113,7 @@ did not end.`,
 	flags.StringArrayVar(&f.ignore, "ignore", nil, "do not count violations of these `rules` or properties, like LIVE/no-leader,BOUND; may be repeated")
 	flags.StringVar(&f.known, "known", "", "do not count the violations that this `file` lists")
 	flags.StringVar(&f.maxInconclusive, "max-inconclusive", "1/100", "`share` of inconclusive runs above which the exit code is 3")
-	flags.StringSliceVar(&f.stopAt, "stop-at", nil, "end the campaign at the first run that breaks one of these `properties` or rules, like ES,LIN/not-linearizable (see list --rules)")
+	flags.StringSliceVar(&f.stopAt, "stop-at", nil, "end the campaign at the first run that breaks one of these `properties` or rules, like ES,LIN/not-linearizable (see list --rules); \"violation\" stands for all rules")
 	flags.StringArrayVar(&f.set, "set", nil, "change an option in every run, `KEY=VALUE`; may be repeated; seeds whose other options contradict it are left out")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run that takes longer, and go on (exit code 70); 0 for no limit")
 	flags.DurationVar(&f.shrink, "shrink", 10*time.Second, "search this long for a smaller case of each finding; 0 for no search; without this flag, real servers get 100 runs for each, within a fifth of --time")
@@ -301,7 +301,7 @@ func (a *app) checkCampaign(names []string, f *campaignFlags) (err error) {
 		return err
 	}
 	for _, phrase := range f.stopAt {
-		if err := campaign.CheckRule(a.cat, phrase); err != nil {
+		if err := campaign.CheckRule(a.cat, phrase); err != nil && phrase != atViolation {
 			return a.withUnused(fmt.Errorf("--stop-at: %w", err))
 		}
 	}
