@@ -32,7 +32,7 @@ func (r *Runner) Record(c *Case, w *record.Writer, stop sim.Stopper) (*record.Re
 	if rec.WholeFrom == 0 && shows <= rec.WholeUntil || rec.Findings[0].At > 0 && len(rec.Findings) == 1 {
 		return rec, res, nil
 	}
-	again := &record.Writer{Limit: w.Limit}
+	again := &record.Writer{Limit: w.Limit, NoBuild: w.NoBuild}
 	again.KeepPast(shows)
 	return r.recordOnce(c, &system, again, stop)
 }

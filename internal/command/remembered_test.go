@@ -5,6 +5,8 @@ package command
 import (
 	"fmt"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -47,4 +49,52 @@ func TestSeedFilesRememberFlags(t *testing.T) {
 	edit("b.seed", "--setting=place", "--seting=place")
 	head, _, _ := strings.Cut(string(must(os.ReadFile("b.seed"))), "--seting")
 	command(t, cli.ExitUsage, "explain b.seed", fmt.Sprintf("b.seed:%d: --seting is not a flag", 1+strings.Count(head, "\n")), "--setting")
+}
+
+func TestTheCommandForAnOutageHasTheFlagsOfItsCampaign(t *testing.T) {
+	buildsServers(t)
+	t.Chdir(t.TempDir())
+	simrun(t, cli.ExitPass, "init cluster")
+	edit("cluster.toml", "-data=/data", "-data=${setting folder}")
+	edit("cluster.toml", "[settings]", "[settings]\nfolder = { values = ['/data', '/data/.'] }")
+	simrun(t, cli.ExitPass, "--cluster . --setting folder=/data/. --faults kill campaign mixed --seeds 1-10 --store nights")
+	const view = " --cluster=. --faults=kill --setting=folder=/data/. view mixed --seed "
+	simrun(t, cli.ExitPass, "report nights", view)
+	simrun(t, cli.ExitPass, "--cluster . --faults power report nights", view)
+}
+
+func TestReadersOfASeedFileBuildNoUnusedUpgrade(t *testing.T) {
+	buildsServers(t)
+	t.Chdir(t.TempDir())
+	command(t, cli.ExitPass, "init cluster")
+	edit("cluster.toml", "-data=/data", "-data=/nowhere")
+	edit("cluster.toml", "[[server]]", "[[server]]\nupgrade = { tags = ['next'] }")
+	calls := logGoCommands(t)
+	command(t, cli.ExitViolation, "--cluster . run calm --save a.seed", "chdir /nowhere")
+	if !strings.Contains(calls(), "next") {
+		t.Fatal("the log of go commands does not show the build of the upgrade")
+	}
+	for line, code := range map[string]int{
+		"replay a.seed": cli.ExitViolation, "explain a.seed": cli.ExitPass, "view a.seed --out a.html": cli.ExitPass,
+		"export a.seed --record --out a.record": cli.ExitPass, "export a.seed --folder a": cli.ExitPass,
+	} {
+		command(t, code, line)
+		if strings.Contains(calls(), "next") {
+			t.Errorf("%s builds the upgrade", line)
+		}
+	}
+}
+
+// logGoCommands returns a function that returns the arguments of the go commands since its last call.
+func logGoCommands(t *testing.T) func() string {
+	folder := t.TempDir()
+	log := filepath.Join(folder, "log")
+	script := fmt.Sprintf("#!/bin/sh\necho \"$@\" >>'%s'\nexec '%s' \"$@\"\n", log, must(exec.LookPath("go")))
+	must(0, os.WriteFile(filepath.Join(folder, "go"), []byte(script), 0o755))
+	t.Setenv("PATH", folder+":"+os.Getenv("PATH"))
+	return func() string {
+		text, _ := os.ReadFile(log)
+		os.Remove(log)
+		return string(text)
+	}
 }

@@ -110,6 +110,10 @@ const GroupLabels = "labels"
 // GroupTested is the group of the words whose names say what the campaigns of a night have tested.
 const GroupTested = "tested"
 
+// GroupFlags is the group of the words whose names are the hashes of builds of real servers. Their Doc has a line FLAG=VALUE for each
+// flag that selects these servers.
+const GroupFlags = "flags"
+
 // GroupOrigins is the group of the words whose names are the origins of a night's builds, and whose Doc is that night.
 // They are not in the plan, so shards of one build stay one campaign after a commit.
 const GroupOrigins = "origins"

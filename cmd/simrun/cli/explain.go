@@ -78,7 +78,11 @@ func (a *app) runToExplain(path string, hang time.Duration, passing uint64) (exp
 	if err != nil {
 		return explained{}, err
 	}
-	r, err := campaign.GuardedRecord(a.cat, file.Case, nil, a.hangFor(file, hang))
+	expect := file.Expect
+	if passing > 0 {
+		expect.Program = "" // the new passing runs name the current build
+	}
+	r, err := recordOfFile(a.cat, file.Case, expect, nil, a.hangFor(file, hang))
 	if err == nil {
 		campaign.AddNotes(r, notes)
 	}

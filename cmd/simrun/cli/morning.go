@@ -4,6 +4,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -118,7 +119,9 @@ func (a *app) reportStores(dirs []string, f *morningFlags) error {
 			return err
 		}
 		stores = append(stores, s)
-		place = &nightreport.Place{Store: dir, Files: s.Files(), From: filepath.Dir(f.out), Call: a.program(), Next: place}
+		place = &nightreport.Place{
+			Store: dir, Files: s.Files(), From: filepath.Dir(f.out), Call: a.program(), Program: campaign.Program(cmp.Or(a.command, a.name)), Next: place,
+		}
 	}
 	h, err := store.HistoryOf(stores, f.expect)
 	if err != nil {

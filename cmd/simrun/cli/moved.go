@@ -19,12 +19,16 @@ import (
 // that matters.
 func (a *app) readSeedFile(path string) (*scenarios.SeedFile, error) {
 	file, err := a.openSeedFile(path, true)
-	if err == nil && a.cat.OtherBuild(file) {
+	if err != nil {
+		return file, err
+	}
+	// OtherBuild would compile programs that the case does not start.
+	if program := file.Expect.Program; program != "" && program != a.cat.Build(file.Case.Scenario) {
 		if r, err := campaign.Replay(a.cat, file, scenarios.RunOptions{}, campaign.DefaultHang); err != nil || !isAsRecorded(r) {
 			a.noteOtherBuild(path, file)
 		}
 	}
-	return file, err
+	return file, nil
 }
 
 func isAsRecorded(r *campaign.Replayed) bool { return r.SameDigest || r.Outcome == campaign.Reproduced }

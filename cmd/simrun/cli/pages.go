@@ -42,15 +42,15 @@ func (a *app) newPager(hang time.Duration) *pager {
 // pageOf returns the page that shows a case, and the digest of its run. text is the seed file of the
 // case, and name the name of that file or of the scenario.
 func (p *pager) pageOf(c *scenarios.Case, text []byte, name string) (html []byte, digest string, err error) {
-	rec, err := campaign.GuardedRecord(p.cat, c, nil, p.hang)
-	if err != nil {
-		return nil, "", err
-	}
-	campaign.AddNotes(rec, scenarios.LogNotesIn(string(text)))
 	file, err := p.cat.ParseSeedFile(name, text)
 	if err != nil {
 		return nil, "", err
 	}
+	rec, err := recordOfFile(p.cat, c, file.Expect, nil, p.hang)
+	if err != nil {
+		return nil, "", err
+	}
+	campaign.AddNotes(rec, scenarios.LogNotesIn(string(text)))
 	guest.Focus(rec, file)
 	page, program := recordPage(rec, p.missing), p.program
 	if err := p.cat.CheckRepeats(c.Scenario, "the page"); err != nil {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -30,7 +31,7 @@ func (a *app) namedRecord(cmd *cobra.Command, name, seed string, set []string, h
 	if err != nil {
 		return nil, err
 	}
-	r, err := campaign.GuardedRecord(a.cat, c, w, a.hangFor(file, hang))
+	r, err := recordOfFile(a.cat, c, file.Expect, w, a.hangFor(file, hang))
 	if err != nil {
 		return nil, err
 	}
@@ -38,6 +39,25 @@ func (a *app) namedRecord(cmd *cobra.Command, name, seed string, set []string, h
 	guest.Focus(r, file)
 	if a.needs || !a.cat.IsBuiltin(c.Scenario) {
 		r.Command = a.program()
+	}
+	return r, nil
+}
+
+// recordOfFile records the case of a seed file. If the run has the file's digest, the record names the file's build, because the
+// name of the current build can need programs that the case does not start. w may be nil.
+func recordOfFile(cat *scenarios.Catalogue, c *scenarios.Case, expect scenarios.Expect, w *record.Writer, hang time.Duration) (*record.Record, error) {
+	w = cmp.Or(w, new(record.Writer))
+	if w.NoBuild || expect.Program == "" {
+		return campaign.GuardedRecord(cat, c, w, hang)
+	}
+	w.NoBuild = true
+	r, err := campaign.GuardedRecord(cat, c, w, hang)
+	if err != nil {
+		return nil, err
+	}
+	r.Build = expect.Program
+	if r.Digest != expect.Digest {
+		r.Build, _ = cat.BuildOf(c) // an error is about a program that the run has not started
 	}
 	return r, nil
 }

@@ -103,7 +103,7 @@ func (a *app) setupAdvice(c *scenarios.Case, res *scenarios.Result, hang time.Du
 	if setup == nil || a.several || !setup.Doubts(res) || a.hadFaults(c, res) {
 		return nil
 	}
-	r, err := campaign.GuardedRecord(a.cat, c, nil, hang)
+	r, err := campaign.GuardedRecord(a.cat, c, &record.Writer{NoBuild: true}, hang)
 	if err != nil {
 		return nil
 	}

@@ -2,6 +2,7 @@ package nightreport
 
 import (
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,12 +20,10 @@ type Availability struct {
 	Share      float64         `json:"share"`                   // from 0 to 1
 	Outage     evidence.Outage `json:"longest_outage,omitzero"` // older stores have none
 	View       string          `json:"view,omitempty"`          // the command that shows the run of Outage
-
-	isOfServers bool
 }
 
 // availability returns nil for a night without operations.
-func availability(night *store.Night, p Place) *Availability {
+func availability(night *store.Night, words []store.Word, p Place) *Availability {
 	a := &Availability{Outage: night.Tally.Evidence.Outage}
 	for i := range night.Plans {
 		plan := &night.Plans[i]
@@ -36,8 +35,7 @@ func availability(night *store.Night, p Place) *Availability {
 		a.Operations += asked
 		a.Succeeded += answered
 		if a.Outage.Length > 0 && counts.Outage == a.Outage {
-			a.View = p.viewCommand(a.Outage, &plan.Plan)
-			a.isOfServers = plan.Build.Servers != ""
+			a.View = p.viewCommand(a.Outage, &plan.Plan, words)
 		}
 	}
 	if a.Operations == 0 {
@@ -47,19 +45,25 @@ func availability(night *store.Night, p Place) *Availability {
 	return a
 }
 
+// serverFlags are the flags that a command takes from a store. Seed files remember the same ones.
+var serverFlags = []string{
+	"--cluster", "--server-version", "--server-dir", "--upgrade-version", "--setting", "--faults", "--only-operations", "--disk-model", "--race", "--server-arg",
+}
+
 // viewCommand returns the command that shows the run of an outage, or "" if no command is safe to paste.
-func (p Place) viewCommand(o evidence.Outage, plan *store.Plan) string {
-	namesServers := strings.Contains(p.Call, " --cluster") || strings.Contains(p.Call, " --bundle")
-	if plan.Build.Servers != "" && !namesServers { // the built-in Raft has scenarios with the same names
-		p.Call += " --cluster ."
-	}
-	for flag := range strings.FieldsSeq(plan.Build.Draws) { // without these, the seed draws another run
-		key, value, _ := strings.Cut(flag, "=")
-		isKnown := key == "--faults" || key == "--only-operations"
-		isGiven := strings.Contains(strings.ReplaceAll(p.Call, "=", " ")+" ", key+" "+value+" ")
-		if isKnown && !isGiven {
+func (p Place) viewCommand(o evidence.Outage, plan *store.Plan, words []store.Word) string {
+	isOfBuild := func(w store.Word) bool { return w.Group == store.GroupFlags && w.Name == plan.Build.Hash }
+	if at := slices.IndexFunc(words, isOfBuild); at >= 0 {
+		p.Call = p.Program
+		for flag := range strings.SplitSeq(words[at].Doc, "\n") {
+			key, value, hasValue := strings.Cut(flag, "=")
+			if !hasValue || !slices.Contains(serverFlags, key) {
+				return ""
+			}
 			p.Call += " " + key + "=" + campaign.Quoted(value)
 		}
+	} else if plan.Build.Servers != "" { // the built-in Raft has scenarios with the same names
+		return ""
 	}
 	for _, c := range p.seedCommands(o.Scenario, o.Seed, plan.Set) {
 		if c.What == "view" && len(c.Line) <= longestPaste {
@@ -77,9 +81,6 @@ func (a *Availability) words() string {
 	if o := a.Outage; o.Length > 0 {
 		text += line(" The longest outage lasted %.3f s of virtual time, from %.3f s in %s seed %s.",
 			seconds(o.Length), seconds(o.From), name(o.Scenario), scenarios.FormatSeed(o.Seed))
-	}
-	if a.isOfServers {
-		text += " That seed repeats only with the campaign's cluster.toml and flags, such as --setting."
 	}
 	return text
 }

@@ -13,7 +13,7 @@ func TestAvailability(t *testing.T) {
 	f.night(1, nil)
 	h, err := f.store.History(store.Expect{})
 	must(t, err)
-	place, plan := Place{Call: "simrun", Files: f.store.Files()}, &h.Last().Plans[0]
+	place, plan := Place{Call: "simrun --faults kill", Program: "simrun", Files: f.store.Files()}, &h.Last().Plans[0]
 	if a := New(h, place).Availability; a != nil {
 		t.Errorf("without operations: %+v", a)
 	}
@@ -24,25 +24,22 @@ func TestAvailability(t *testing.T) {
 		t.Errorf("an older store: %q, %q", o.Availability, o.ViewOutage)
 	}
 
-	ofServers := &store.Plan{Build: store.Build{Servers: "1"}}
-	for _, call := range []string{"simrun", "simrun --cluster a.toml"} {
-		if got := (Place{Call: call}).viewCommand(evidence.Outage{Scenario: "mixed"}, ofServers); strings.Count(got, "--cluster") != 1 {
-			t.Errorf("for real servers: %s", got)
+	ofServers := &store.Plan{Build: store.Build{Hash: "1", Servers: "1"}}
+	for _, w := range []store.Word{{Name: "2", Doc: "--cluster=."}, {Name: "1", Doc: "--cluster=.\n--out=/etc"}, {Name: "1", Doc: "--cluster=.\n--server-arg"}} {
+		w.Group = store.GroupFlags
+		if got := place.viewCommand(evidence.Outage{Scenario: "mixed"}, ofServers, []store.Word{w}); got != "" {
+			t.Errorf("for %+v: %s", w, got)
 		}
 	}
 
-	plan.Build.Draws = "--faults=kill"
-	if got := (Place{Call: "simrun --faults kill"}).viewCommand(evidence.Outage{Scenario: "stock"}, &plan.Plan); strings.Count(got, "--faults") != 1 {
-		t.Errorf("the call has the flag already: %s", got)
-	}
-
-	plan.Set, plan.Build.Draws = []string{"a=b c"}, "--faults=kill;x --cluster=other"
+	plan.Set = []string{"a=b c"}
+	h.Words = append(h.Words, store.Word{Name: plan.Build.Hash, Group: store.GroupFlags, Doc: "--cluster=.\n--faults=kill;x"})
 	plan.Tally.Evidence.Outage = evidence.Outage{Length: 25e8, From: 1e9, Scenario: "stock", Seed: 7}
 	h.Last().Tally.Evidence = plan.Tally.Evidence
 	r := New(h, place)
 	o := r.Outline()
 	for _, text := range []string{o.Markdown(false), r.Summary(o, nil).String()} {
-		for _, want := range []string{"2.500 s of virtual time", "stock seed 7", "simrun --faults='kill;x' view stock --seed 7 --set 'a=b c'"} {
+		for _, want := range []string{"2.500 s of virtual time", "stock seed 7", "simrun --cluster=. --faults='kill;x' view stock --seed 7 --set 'a=b c'"} {
 			if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
 				t.Errorf("%q is not in:\n%s", want, text)
 			}

@@ -19,6 +19,8 @@ type Place struct {
 	// Call begins each command to paste. A report does not print the command lines that a store has,
 	// because they could start any program.
 	Call string
+	// Program is Call without the flags that select the system under test.
+	Program string
 	// Next is the place of a further store of the same report, or nil.
 	Next *Place
 }

@@ -181,7 +181,7 @@ func New(h *store.History, p Place) *Report {
 	if r.Evidence != nil {
 		r.Evidence.Sentence += sinceLastNew(r.Nights)
 	}
-	r.Availability = availability(last, p)
+	r.Availability = availability(last, h.Words, p)
 	r.Also = maps.Clone(last.Tally.Also)
 	for _, s := range last.Tally.Sightings {
 		delete(r.Also, s.Identity)

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -41,6 +42,24 @@ func (s *System) Flags() []string {
 		flags = append(flags, FlagLine(FlagServerArg, argument))
 	}
 	return flags
+}
+
+// Arguments returns the flags with which a command in the current folder makes the system, each as FLAG=VALUE. A value that
+// FlagLine must quote leaves its flag without a value.
+func (s *System) Arguments() []string {
+	all := slices.Concat(s.pathFlag, s.Flags())
+	if s.pathFlag == nil {
+		all = slices.Insert(all, 0, FlagCluster+"=.")
+	}
+	for i, line := range all {
+		switch flag, value, _ := strings.Cut(line, "="); {
+		case flag == clusterfile.FlagCheckout: // in Flags, it begins at the folder of the file
+			all[i] = flag + "=" + s.file.Choices[flag]
+		case strings.HasPrefix(value, `"`):
+			all[i] = flag
+		}
+	}
+	return all
 }
 
 // RememberPath makes the seed files of the system name its file by this path, unless that is ./cluster.toml. A path below

@@ -67,6 +67,8 @@ type narrowed interface {
 	Draws() string
 	// SearchVersion returns store.Build.Search.
 	SearchVersion() int
+	// Arguments returns the flags of store.GroupFlags.
+	Arguments() []string
 }
 
 // selfChecking is a protocol in which code of the user checks the runs.
@@ -98,6 +100,16 @@ func (s *Shard) addScopes() {
 		}
 		s.plan.Checks[scenario.Name] = checks
 	}
+}
+
+// flagWords returns the word of store.GroupFlags, if the catalogue has real servers.
+func flagWords(cat *scenarios.Catalogue, b store.Build) []store.Word {
+	for _, s := range cat.Scenarios() {
+		if cluster, ok := s.Protocol.(narrowed); ok {
+			return []store.Word{{Name: b.Hash, Group: store.GroupFlags, Doc: strings.Join(cluster.Arguments(), "\n")}}
+		}
+	}
+	return nil
 }
 
 // programsOf returns the build of real servers without the hash of their cluster.toml.

@@ -107,6 +107,7 @@ func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
 	if err != nil {
 		return nil, err
 	}
+	words = append(words, flagWords(c.Catalogue, plan.Build)...)
 	if o.Tested != "" {
 		words = append(words, store.Word{Name: o.Tested, Group: store.GroupTested})
 	}
