@@ -1,7 +1,7 @@
 # The finite checks that take too long for .ci/run. .ci/prerelease makes them with fixed seeds, and .ci/nightly with new ones.
 
-checks=(cross release full test grid kill ext4 32bit wasm race arm64 servers gotools packages findings scripts bench cifiles slurm gitlab kubernetes)
-test_limit=2h # of each package
+checks=(cross release full test command manual promises grid kill ext4 32bit wasm race arm64 servers gotools packages findings scripts bench cifiles slurm gitlab kubernetes)
+test_limit=2h # of each package, or of each test with a process of its own
 seeds=${RAFTSIM_DIGEST_SEEDS:-1000}
 
 source .ci/stages.sh
@@ -56,12 +56,30 @@ stage_full() {
 	in_modules full_tests ./...
 }
 
+# stage_test runs the long forms of the tests, except those of the three packages that the next four stages have.
 stage_test() {
 	install_c_tools
 	has_browser || true
 	modules+=("${examples[@]}")
-	in_modules go test -timeout="$test_limit" -skip '^TestGrid$' ./...
+	in_modules long_tests
 }
+
+long_tests() { go test -timeout="$test_limit" $(go list ./... | grep -vxE 'raftsim/internal/(command|dev/pagetest|dev/grid)'); }
+
+stage_command() {
+	install_c_tools
+	install_python
+	in_processes ./internal/command
+}
+
+# stage_manual follows all pages, also those that build etcd.
+stage_manual() {
+	has_browser || true
+	in_processes ./internal/dev/pagetest
+}
+
+# stage_promises gives correct servers up to 1,000 seeds with each check, to find false alarms.
+stage_promises() { in_processes ./internal/dev/grid TestGrid; }
 
 stage_grid() {
 	has_native "the grid" || return 0

@@ -14,6 +14,7 @@ modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted scenarios/
 examples=($(dirname scenarios/hosted/examples/*/go.mod)) # modules whose servers take minutes to build; .ci/run does not start those
 
 passes= # the folder with a file for each stage that has passed; empty if the script remembers nothing
+checked_commit=
 
 # remember_passes SCRIPT lets run_stages leave out the stages that have passed for this commit, with this Go.
 remember_passes() {
@@ -126,21 +127,29 @@ as_full() { RAFTSIM_FULL=1 RAFTSIM_NIGHTLY=0 RAPID_SEED=1073741824 "$@"; }
 # full_tests ARGUMENT... runs these tests. Go's cache of results would not notice a change in a program that a test builds.
 full_tests() { as_full go test -count=1 -vet=off -timeout="$test_limit" "$@"; }
 
-# in_processes PACKAGE is full_tests for tests that cannot share a process, because they change its folder. It runs one on
-# each core. All use one binary, so they share the programs that it keeps in the user's cache.
+# in_processes PACKAGE [TEST] runs each test of a package, except TEST, in a process of its own, one on each core. It is for tests that
+# change the folder of their process, or that take long. All use one binary, so they share the programs that it keeps in the user's cache.
+# If the script remembers passes, it also remembers each test.
 in_processes() {
-	local binary=$work/${1##*/}.test names
+	local binary=$work/${1##*/}.test names definitions
 	go test -c -vet=off -o "$binary" "$1"
 	cd "$1"
-	names=$("$binary" -test.list '^(Test|Example|Fuzz)' | grep .)
-	as_full xargs -n 1 -P "$(getconf _NPROCESSORS_ONLN)" "$BASH" -c '
-		if output=$("$0" -test.paniconexit0 -test.timeout="$1" -test.run="^$2\$" 2>&1); then
-			[ "$SECONDS" -lt 30 ] || echo "    $2 took ${SECONDS}s"
-		else
-			printf "FAIL %s\n%s\n" "$2" "$output"
-			exit 1
-		fi' "$binary" "$test_limit" <<<"$names"
+	names=$("$binary" -test.list '^(Test|Example|Fuzz)' | grep . | grep -vxF "${2:-}")
+	definitions=$(declare -p binary test_limit work passes checked_commit && declare -f test_in_process is_checked_commit)
+	xargs -n 1 -P "$(getconf _NPROCESSORS_ONLN)" "$BASH" -c "$definitions"'; test_in_process "$0"' <<<"$names"
 	echo "    $(wc -w <<<"$names") tests of $1"
+}
+
+test_in_process() {
+	local output passed=${passes:+$passes/${binary##*/}-$1}
+	[ ! -e "$passed" ] || return 0
+	if ! output=$("$binary" -test.paniconexit0 -test.timeout="$test_limit" -test.run="^$1\$" 2>&1); then
+		printf 'FAIL %s\n%s\n' "$1" "$output"
+		return 1
+	fi
+	[ "$SECONDS" -lt 30 ] || echo "    $1 took ${SECONDS}s"
+	# After a skipped check, the test may have skipped itself.
+	if [ -n "$passed" ] && [ ! -s "$work/skipped" ] && is_checked_commit; then touch "$passed"; fi
 }
 
 # has_browser fails, and notes a skipped check, if the tests cannot open pages. With CI=true, it first tries to install Chromium.

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -20,7 +21,10 @@ remember_passes test
 run_stages
 `
 
-func TestChecksGoOnAfterAnInterruption(t *testing.T) {
+const commit = "git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m next"
+
+// stagesFile returns the path of .ci/stages.sh. It skips the test without git.
+func stagesFile(t *testing.T) string {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip(err)
 	}
@@ -28,7 +32,11 @@ func TestChecksGoOnAfterAnInterruption(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const commit = "git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m next"
+	return stages
+}
+
+func TestChecksGoOnAfterAnInterruption(t *testing.T) {
+	stages := stagesFile(t)
 	folder := t.TempDir()
 	for _, step := range []struct {
 		name, before, second, ran string
@@ -56,6 +64,42 @@ func TestChecksGoOnAfterAnInterruption(t *testing.T) {
 		}
 		if code := shell.ProcessState.ExitCode(); code != step.code || strings.Join(ran, " ") != step.ran {
 			t.Fatalf("%s: exit code %d, want %d after the stages %q:\n%s", step.name, code, step.code, step.ran, output)
+		}
+	}
+}
+
+// fakeGo stands for the go command. Its test binary has three tests. Each logs its name, and the one in $FAILS fails.
+const fakeGo = `go() {
+	[ "$1" = test ] || return 0
+	printf '%s\n' '#!/bin/sh' '[ "$1" != -test.list ] || { printf "TestA\nTestB\nTestC\n"; exit; }' \
+		'name=$(echo "${3#*=}" | tr -d ^$); echo "$name" >>"$LOG"; [ "$name" != "$FAILS" ]' >"$5"
+	chmod +x "$5"
+}
+`
+
+func TestALongStageGoesOnWithItsOtherTests(t *testing.T) {
+	stages := stagesFile(t)
+	const script = `set -euo pipefail; source "$STAGES"; test_limit=1m; stages=(long); stage_long() { [ "$FAILS" != skip ] || skip it because; in_processes . TestC; }; remember_passes test; run_stages`
+	folder := t.TempDir()
+	for _, step := range []struct {
+		name, before, fails, ran string
+		code                     int
+	}{
+		{name: "failing", before: "git init -q; " + commit, fails: "TestB", ran: "TestA TestB", code: 1},
+		{name: "still failing", fails: "TestB", ran: "TestB", code: 1},
+		{name: "passing", ran: "TestB"},
+		{name: "next commit, with a skipped check", before: commit, fails: "skip", ran: "TestA TestB", code: 3},
+		{name: "without it", ran: "TestA TestB"},
+	} {
+		log := filepath.Join(t.TempDir(), "log")
+		shell := exec.Command("bash", "-c", step.before+"\n"+fakeGo+script)
+		shell.Dir = folder
+		shell.Env = []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_GLOBAL=/dev/null", "STAGES=" + stages, "LOG=" + log, "FAILS=" + step.fails}
+		output, _ := shell.CombinedOutput()
+		names, _ := os.ReadFile(log)
+		ran := strings.Join(slices.Sorted(strings.FieldsSeq(string(names))), " ")
+		if code := shell.ProcessState.ExitCode(); code != step.code || ran != step.ran {
+			t.Fatalf("%s: exit code %d after %q, want %d after %q:\n%s", step.name, code, ran, step.code, step.ran, output)
 		}
 	}
 }
