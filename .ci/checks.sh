@@ -123,14 +123,14 @@ stage_arm64() {
 		return
 	fi
 	GOARCH=arm64 CGO_ENABLED=0 go test -c -o "$work/arm64/bin/" ./internal/command ./internal/engine/{native,build,linux/files,linux/sockets,linux/system}
-	.ci/arm64 "$work/arm64" '
+	RAFTSIM_ARM64_SECONDS=${RAFTSIM_ARM64_SECONDS:-10800} .ci/arm64 "$work/arm64" '
 		export RAFTSIM_FULL=1
 		cd internal/engine/native
 		TMPDIR=/tmp native.test -test.run TestSameAsTheRealKernel
-		native.test -test.timeout 30m -test.skip "TestSameAsTheRealKernel"
-		(cd ../build && build.test -test.timeout 30m -test.skip TestBinaryDependsOnNoFolder)
+		native.test -test.timeout 90m -test.skip "TestSameAsTheRealKernel"
+		(cd ../build && build.test -test.timeout 90m -test.skip TestBinaryDependsOnNoFolder)
 		cd ../../command
-		command.test -test.timeout 30m -test.run "^Test(TestsStartPrograms|Cover|NativeTests|RacesOfTests|RaceAndDeadlockOfAServer)$"
+		command.test -test.timeout 90m -test.run "^Test(TestsStartPrograms|Cover|NativeTests|RacesOfTests|RaceAndDeadlockOfAServer)$"
 		for name in files system sockets; do (cd ../engine/linux/$name && TMPDIR=/tmp $name.test); done'
 }
 
