@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -204,5 +205,38 @@ func TestPackagesWithoutTestsAreBuiltLast(t *testing.T) {
 	p.config.BuildRest = func(context.Context) error { return fmt.Errorf("broken after %d runs", len(p.runs)) }
 	if _, err := campaign.Do(t.Context(), p.config); fmt.Sprint(err) != "broken after 4 runs" {
 		t.Error(err)
+	}
+}
+
+// endlessPackage fails with seed 1, once the run of seed 2 has begun. That run ends only when the campaign stops it.
+type endlessPackage struct {
+	*gotest.System
+	begun chan struct{}
+}
+
+func (p endlessPackage) NewWorld() scenarios.World { return p }
+
+func (p endlessPackage) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+	if c.Seed == 1 {
+		<-p.begun
+		return &world.Outcome{InOrder: true, Violations: []checker.Violation{{Property: checker.Test, Rule: "failed", Mark: "TestA"}}}, nil
+	}
+	close(p.begun)
+	for !c.Bounds.Stop.Stopped() {
+		runtime.Gosched()
+	}
+	return nil, new(sim.StoppedError)
+}
+
+func TestFailFastEndsTheTestsOfLaterSeeds(t *testing.T) {
+	system := &gotest.System{Package: Package{Name: "a"}, Flags: usualDelays}
+	scenario := system.Scenario()
+	scenario.Protocol = endlessPackage{System: system, begun: make(chan struct{})}
+	s := must(campaign.Do(t.Context(), campaign.Config{
+		Catalogue: must(scenarios.NewCatalogue(scenario)), Scenarios: []string{"a"},
+		Seeds: campaign.Range{First: 1, Last: 2}, Workers: 2, StopAt: []string{"TEST"},
+	}))
+	if s.Verdicts != [3]uint64{scenarios.Violation: 1} || s.Interrupted {
+		t.Errorf("verdicts %v, interrupted %v", s.Verdicts, s.Interrupted)
 	}
 }

@@ -203,10 +203,10 @@ func (r *testRuns) run(only string, without []string, limit time.Duration) resul
 
 // Stopped implements sim.Stopper.
 func (r *testRuns) Stopped() bool {
-	if !r.stopped.IsZero() {
+	w := r.worker
+	if !r.stopped.IsZero() || w.team.stopped.Load() {
 		return true
 	}
-	w := r.worker
 	if w.late.Load() == r.index+1 { // the request may be for an earlier run of this seed
 		r.hangs = w.team.awake.at(time.Now())-time.Duration(w.since.Load()) > w.team.config.Hang
 	}
