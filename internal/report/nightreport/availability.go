@@ -1,6 +1,7 @@
 package nightreport
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -13,7 +14,7 @@ import (
 	"raftsim/sim"
 )
 
-// Availability says how well the clients were served in the night.
+// Availability says how well the clients were served in the night, or in one of its campaigns.
 type Availability struct {
 	Operations uint64          `json:"operations"`
 	Succeeded  uint64          `json:"succeeded"`
@@ -22,11 +23,11 @@ type Availability struct {
 	View       string          `json:"view,omitempty"`          // the command that shows the run of Outage
 }
 
-// availability returns nil for a night without operations.
-func availability(night *store.Night, words []store.Word, p Place) *Availability {
-	a := &Availability{Outage: night.Tally.Evidence.Outage}
-	for i := range night.Plans {
-		plan := &night.Plans[i]
+// availability adds up some campaigns of a night. It returns nil if they have no operations.
+func availability(plans []store.PlanResult, words []store.Word, p Place) *Availability {
+	a := new(Availability)
+	for i := range plans {
+		plan := &plans[i]
 		counts := &plan.Tally.Evidence
 		asked, answered := counts.Asked.Sum(), counts.Answered.Sum() // of real servers, without the probes while they start
 		if asked == 0 {
@@ -34,6 +35,7 @@ func availability(night *store.Night, words []store.Word, p Place) *Availability
 		}
 		a.Operations += asked
 		a.Succeeded += answered
+		a.Outage.Keep(counts.Outage)
 		if a.Outage.Length > 0 && counts.Outage == a.Outage {
 			a.View = p.viewCommand(a.Outage, &plan.Plan, words)
 		}
@@ -73,11 +75,26 @@ func (p Place) viewCommand(o evidence.Outage, plan *store.Plan, words []store.Wo
 	return ""
 }
 
-// words rounds the share down, so that 100 % means all operations.
-func (a *Availability) words() string {
+// lowestShare names the campaign whose clients were served worst, because one with many more operations would hide it in
+// the share of the night. It returns "" unless several campaigns have operations.
+func (r *Report) lowestShare() string {
+	served := slices.DeleteFunc(slices.Clone(r.Plans), func(p Plan) bool { return p.Availability == nil })
+	if len(served) < 2 {
+		return ""
+	}
+	worst := slices.MinFunc(served, func(a, b Plan) int { return cmp.Compare(a.Availability.Share, b.Availability.Share) })
+	return line(" Of the %d campaigns with operations, the lowest share is %.1f %%, in %s on build %s.",
+		len(served), worst.Availability.percent(), worst.title(), worst.Build)
+}
+
+// percent rounds the share down, so that 100 % means all operations.
+func (a *Availability) percent() float64 {
 	const perMille = 1000
-	percent := math.Floor(perMille*float64(a.Succeeded)/float64(a.Operations)) * 100 / perMille
-	text := line("%s of %s succeeded (%.1f %%).", number(a.Succeeded), count(a.Operations, "operation"), percent)
+	return math.Floor(perMille*float64(a.Succeeded)/float64(a.Operations)) * 100 / perMille
+}
+
+func (a *Availability) words() string {
+	text := line("%s of %s succeeded (%.1f %%).", number(a.Succeeded), count(a.Operations, "operation"), a.percent())
 	if o := a.Outage; o.Length > 0 {
 		text += line(" The longest outage lasted %.3f s of virtual time, from %.3f s in %s seed %s.",
 			seconds(o.Length), seconds(o.From), name(o.Scenario), scenarios.FormatSeed(o.Seed))

@@ -35,7 +35,6 @@ func TestAvailability(t *testing.T) {
 	plan.Set = []string{"a=b c"}
 	h.Words = append(h.Words, store.Word{Name: plan.Build.Hash, Group: store.GroupFlags, Doc: "--cluster=.\n--faults=kill;x"})
 	plan.Tally.Evidence.Outage = evidence.Outage{Length: 25e8, From: 1e9, Scenario: "stock", Seed: 7}
-	h.Last().Tally.Evidence = plan.Tally.Evidence
 	r := New(h, place)
 	o := r.Outline()
 	for _, text := range []string{o.Markdown(false), r.Summary(o, nil).String()} {
@@ -44,5 +43,30 @@ func TestAvailability(t *testing.T) {
 				t.Errorf("%q is not in:\n%s", want, text)
 			}
 		}
+	}
+}
+
+func TestALargeCampaignDoesNotHideTheShareOfASmallOne(t *testing.T) {
+	f := newFixture(t, t.TempDir())
+	f.night(1, nil)
+	h, err := f.store.History(store.Expect{})
+	must(t, err)
+	large := h.Last().Plans[0]
+	large.Tally.Counters = map[string]uint64{"operations": 10_000, "completed": 10_000}
+	small := large
+	small.Scenarios, small.Build = []string{"queue"}, store.Build{Version: "v2"}
+	small.Tally.Counters = map[string]uint64{"operations": 10, "completed": 4}
+	small.Tally.Evidence.Outage = evidence.Outage{Length: 2e9, Scenario: "queue", Seed: 7}
+	large.Tally.Evidence.Outage = evidence.Outage{Length: 3e9, Scenario: "stock", Seed: 5}
+	h.Last().Plans = []store.PlanResult{large, small}
+
+	r := New(h, Place{Program: "simrun", Files: f.store.Files()})
+	for _, want := range []string{"10,004 of 10,010", "stock seed 5", "the lowest share is 40.0 %, in queue on build v2"} {
+		if got := r.Outline().Availability; !strings.Contains(got, want) {
+			t.Errorf("%q is not in: %s", want, got)
+		}
+	}
+	if got := r.planLines()[1].Text; !strings.Contains(got, "4 of 10 operations") || !strings.Contains(got, "queue seed 7") {
+		t.Errorf("the small campaign has the line: %s", got)
 	}
 }

@@ -64,7 +64,7 @@ func (r *Report) Outline() *Outline {
 		o.Title, o.Why = "Night "+name(r.Night)+" is not green", r.why()
 	}
 	if a := r.Availability; a != nil {
-		o.Availability, o.ViewOutage = a.words(), a.View
+		o.Availability, o.ViewOutage = a.words()+r.lowestShare(), a.View
 	}
 	for i := range o.Nights {
 		o.Nights[i].Name = name(o.Nights[i].Name)
@@ -401,14 +401,20 @@ func (r *Report) planLines() (all []Line) {
 		if len(p.Scenarios) == 0 && len(p.Failures) > 0 { // it could not start, as the reasons say
 			continue
 		}
-		what := some(p.Scenarios, 15)
-		if len(p.Set) > 0 {
-			what += " with " + some(p.Set, 10)
+		text := line("%s: seeds %s in %s, build %s. The shards made %s in %v.", p.title(), p.Seeds, count(p.Shards, "shard"), p.Build, count(p.Runs, "run"), p.Used.Round(time.Second))
+		if p.Availability != nil && len(r.Plans) > 1 {
+			text += " " + p.Availability.words()
 		}
-		all = append(all, Line{
-			Text: line("%s: seeds %s in %s, build %s. The shards made %s in %v.", name(what), p.Seeds, count(p.Shards, "shard"), p.Build, count(p.Runs, "run"), p.Used.Round(time.Second)),
-			Warn: len(p.Missing)+len(p.Unfinished)+len(p.Failures) > 0,
-		})
+		all = append(all, Line{Text: text, Warn: len(p.Missing)+len(p.Unfinished)+len(p.Failures) > 0})
 	}
 	return all
+}
+
+// title names the scenarios and options of a campaign.
+func (p *Plan) title() string {
+	what := some(p.Scenarios, 15)
+	if len(p.Set) > 0 {
+		what += " with " + some(p.Set, 10)
+	}
+	return name(what)
 }

@@ -76,6 +76,9 @@ type Plan struct {
 	Failures   []store.Failure `json:"failed_shards,omitempty"`
 	Runs       uint64          `json:"runs"`
 	Used       time.Duration   `json:"used_ns"` // by all shards
+
+	// Availability is nil if the campaign has no operations of clients.
+	Availability *Availability `json:"availability,omitempty"`
 }
 
 // Night has the sums of one night.
@@ -181,7 +184,10 @@ func New(h *store.History, p Place) *Report {
 	if r.Evidence != nil {
 		r.Evidence.Sentence += sinceLastNew(r.Nights)
 	}
-	r.Availability = availability(last, h.Words, p)
+	r.Availability = availability(last.Plans, h.Words, p)
+	for i := range r.Plans {
+		r.Plans[i].Availability = availability(last.Plans[i:i+1], h.Words, p)
+	}
 	r.Also = maps.Clone(last.Tally.Also)
 	for _, s := range last.Tally.Sightings {
 		delete(r.Also, s.Identity)
