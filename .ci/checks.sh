@@ -74,6 +74,9 @@ stage_command() {
 
 # stage_manual follows all pages, also those that build etcd.
 stage_manual() {
+	install_c_tools
+	install_python
+	[ "${CI:-}" != true ] || command -v jq >/dev/null || install_packages jq || true
 	has_browser || true
 	in_processes ./internal/dev/pagetest
 }
@@ -124,7 +127,8 @@ stage_arm64() {
 	fi
 	GOARCH=arm64 CGO_ENABLED=0 go test -c -o "$work/arm64/bin/" ./internal/command ./internal/engine/{native,build,linux/files,linux/sockets,linux/system}
 	RAFTSIM_ARM64_SECONDS=${RAFTSIM_ARM64_SECONDS:-10800} .ci/arm64 "$work/arm64" '
-		export RAFTSIM_FULL=1
+		export RAFTSIM_FULL=1 RAFTSIM_SKIPPED=$TMPDIR/skipped
+		touch $RAFTSIM_SKIPPED
 		cd internal/engine/native
 		TMPDIR=/tmp native.test -test.run TestSameAsTheRealKernel
 		native.test -test.timeout 90m -test.skip "TestSameAsTheRealKernel"
@@ -132,6 +136,7 @@ stage_arm64() {
 		cd ../../command
 		command.test -test.timeout 90m -test.run "^Test(TestsStartPrograms|Cover|NativeTests|RacesOfTests|RaceAndDeadlockOfAServer)$"
 		for name in files system sockets; do (cd ../engine/linux/$name && TMPDIR=/tmp $name.test); done'
+	cat "$work/arm64/tmp/skipped" >>"$work/skipped"
 }
 
 stage_servers() {

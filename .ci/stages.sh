@@ -8,6 +8,7 @@ export GOWORK=off                             # a go.work above this folder does
 unset $(git rev-parse --local-env-vars 2>/dev/null) # a git hook sets GIT_DIR, which would select its repository in every folder
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+export RAFTSIM_SKIPPED=$work/skipped # tests add to it too: see testlevel.NoteSkipped
 
 # The folders of the modules that have packages. Each has the path raftsim/FOLDER, except the example docs/counter.
 modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted scenarios/hosted/hashicorp scenarios/hosted/simclient internal/command/cifiles/nights docs/counter)
@@ -65,7 +66,7 @@ run_stages() {
 			interrupted=1
 		elif [ "$code" -ne 0 ]; then
 			result="FAILED with exit code $code"
-		elif [ "$(wc -l <"$work/skipped")" != "$skips" ]; then
+		elif has_skipped; then
 			result="skipped a check"
 		else
 			result=passed
@@ -77,7 +78,7 @@ run_stages() {
 	done
 
 	print_table <"$work/table"
-	cat "$work/skipped"
+	uniq "$work/skipped"
 	if [ ${#failed[@]} -gt 0 ]; then
 		echo "FAILED after ${SECONDS}s. To repeat: $0 ${failed[*]}"
 		exit 1
@@ -108,6 +109,9 @@ print_table() {
 # skip WHAT WHY notes a check that this machine cannot make. The summary repeats it.
 skip() { echo "SKIPPED $1: $2" | tee -a "$work/skipped"; }
 
+# has_skipped tells whether the current stage has skipped a check. $skips is the number of those before it.
+has_skipped() { [ "$(wc -l <"$work/skipped")" != "$skips" ]; }
+
 # in_modules COMMAND... runs a command in each folder of $modules, also after it has failed in one.
 in_modules() {
 	local module code=0
@@ -135,7 +139,7 @@ in_processes() {
 	go test -c -vet=off -o "$binary" "$1"
 	cd "$1"
 	names=$("$binary" -test.list '^(Test|Example|Fuzz)' | grep . | grep -vxF "${2:-}")
-	definitions=$(declare -p binary test_limit work passes checked_commit && declare -f test_in_process is_checked_commit)
+	definitions=$(declare -p binary test_limit work passes checked_commit skips && declare -f test_in_process is_checked_commit has_skipped)
 	xargs -n 1 -P "$(getconf _NPROCESSORS_ONLN)" "$BASH" -c "$definitions"'; test_in_process "$0"' <<<"$names"
 	echo "    $(wc -w <<<"$names") tests of $1"
 }
@@ -149,7 +153,7 @@ test_in_process() {
 	fi
 	[ "$SECONDS" -lt 30 ] || echo "    $1 took ${SECONDS}s"
 	# After a skipped check, the test may have skipped itself.
-	if [ -n "$passed" ] && [ ! -s "$work/skipped" ] && is_checked_commit; then touch "$passed"; fi
+	if [ -n "$passed" ] && ! has_skipped && is_checked_commit; then touch "$passed"; fi
 }
 
 # has_browser fails, and notes a skipped check, if the tests cannot open pages. With CI=true, it first tries to install Chromium.

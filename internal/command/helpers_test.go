@@ -64,7 +64,7 @@ func buildsServers(t *testing.T) {
 	t.Helper()
 	testlevel.Costly(t, "builds servers")
 	if err := native.Supported(); err != nil {
-		t.Skip(err)
+		testlevel.Lacks(t, err.Error())
 	}
 }
 
@@ -80,7 +80,7 @@ func needsSimulatedLinux(t *testing.T, folder string) {
 	badMachine := ok && slices.Contains([]native.Feature{native.Platform, native.Processor, native.Filter}, lacks.Feature)
 	unbuilt, ok := errors.AsType[*build.UnsupportedError](err)
 	if badMachine || ok && unbuilt.Feature == build.GoVersion {
-		t.Skip(err)
+		testlevel.Lacks(t, err.Error())
 	}
 	must(0, err)
 }

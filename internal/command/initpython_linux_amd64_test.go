@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/servers/cluster"
 )
 
 func needsPython(t *testing.T) {
 	if _, _, err := findPython(); err != nil {
-		t.Skip(err)
+		testlevel.Lacks(t, err.Error())
 	}
 }
 

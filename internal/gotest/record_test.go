@@ -53,7 +53,7 @@ func TestDeep(t *testing.T) {
 func TestRecordAndLinesKeepTheRun(t *testing.T) {
 	testlevel.Costly(t, "builds tests")
 	if err := native.Supported(); err != nil {
-		t.Skip(err)
+		testlevel.Lacks(t, err.Error())
 	}
 	folder := t.TempDir()
 	for name, text := range map[string]string{"go.mod": "module mine\n\ngo 1.26\n", "a_test.go": deepStacks} {

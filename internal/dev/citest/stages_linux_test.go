@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"raftsim/internal/dev/testlevel"
 )
 
 // script has three stages. The second one runs the command in $SECOND.
@@ -26,7 +28,7 @@ const commit = "git -c user.name=a -c user.email=a@example.com commit -q --allow
 // stagesFile returns the path of .ci/stages.sh. It skips the test without git.
 func stagesFile(t *testing.T) string {
 	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip(err)
+		testlevel.Lacks(t, err.Error())
 	}
 	stages, err := filepath.Abs("../../../.ci/stages.sh")
 	if err != nil {
@@ -37,6 +39,10 @@ func stagesFile(t *testing.T) string {
 
 func TestChecksGoOnAfterAnInterruption(t *testing.T) {
 	stages := stagesFile(t)
+	binary, err := os.Executable() // without git in its PATH, it skips this test
+	if err != nil {
+		t.Fatal(err)
+	}
 	folder := t.TempDir()
 	for _, step := range []struct {
 		name, before, second, ran string
@@ -46,6 +52,7 @@ func TestChecksGoOnAfterAnInterruption(t *testing.T) {
 		{name: "interrupted", before: commit, second: "kill $$", ran: "first second", code: 1},
 		{name: "failing", second: "false", ran: "second third", code: 1},
 		{name: "skipping", second: "skip it because", ran: "second", code: 3},
+		{name: "a test skips", second: "PATH= '" + binary + "' -test.run TestChecksGoOn", ran: "second", code: 3},
 		{name: "edited meanwhile", second: "touch new", ran: "second", code: 1},
 		{name: "edited before", code: 2},
 		{name: "passing", before: "rm new", ran: "second"},
@@ -79,7 +86,10 @@ const fakeGo = `go() {
 
 func TestALongStageGoesOnWithItsOtherTests(t *testing.T) {
 	stages := stagesFile(t)
-	const script = `set -euo pipefail; source "$STAGES"; test_limit=1m; stages=(long); stage_long() { [ "$FAILS" != skip ] || skip it because; in_processes . TestC; }; remember_passes test; run_stages`
+	const script = `set -euo pipefail; source "$STAGES"; test_limit=1m; stages=(first long)
+		stage_first() { [ "$FAILS" != TestA ] || skip it because; }
+		stage_long() { [ "$FAILS" != skip ] || skip it because; in_processes . TestC; }
+		remember_passes test; run_stages`
 	folder := t.TempDir()
 	for _, step := range []struct {
 		name, before, fails, ran string
@@ -90,6 +100,8 @@ func TestALongStageGoesOnWithItsOtherTests(t *testing.T) {
 		{name: "passing", ran: "TestB"},
 		{name: "next commit, with a skipped check", before: commit, fails: "skip", ran: "TestA TestB", code: 3},
 		{name: "without it", ran: "TestA TestB"},
+		{name: "next commit, with a skipped check in an earlier stage", before: commit, fails: "TestA", ran: "TestA TestB", code: 1},
+		{name: "after that", ran: "TestA"},
 	} {
 		log := filepath.Join(t.TempDir(), "log")
 		shell := exec.Command("bash", "-c", step.before+"\n"+fakeGo+script)

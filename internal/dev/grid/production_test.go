@@ -22,7 +22,7 @@ import (
 func buildsServers(t *testing.T) {
 	testlevel.Costly(t, "builds servers")
 	if err := native.Supported(); err != nil {
-		t.Skip(err)
+		testlevel.Lacks(t, err.Error())
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 func enterRoot(t *testing.T) {
 	testlevel.Costly(t, "it builds the servers of the benchmark")
 	if err := native.Supported(); err != nil {
-		t.Skip(err)
+		testlevel.Lacks(t, err.Error())
 	}
 	t.Chdir("../../..")
 }

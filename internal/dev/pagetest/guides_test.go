@@ -69,8 +69,8 @@ func TestEachGuideIsListed(t *testing.T) {
 
 func TestCommandsOfTheGuides(t *testing.T) {
 	testlevel.Costly(t, "builds programs")
-	if reason := leftOut("simrun "); reason != "" {
-		t.Skip(reason)
+	if reason := cannotRun("simrun "); reason != "" {
+		testlevel.Lacks(t, reason)
 	}
 	for name, blocks := range guideCommands(t) {
 		g := guides[name]
@@ -79,7 +79,7 @@ func TestCommandsOfTheGuides(t *testing.T) {
 				t.Skip(".ci/nightly follows this page")
 			}
 			if _, err := exec.LookPath(cmp.Or(g.needs, "bash")); err != nil {
-				t.Skip(err)
+				testlevel.Lacks(t, err.Error())
 			}
 			r := newReader(t, "../../..")
 			if code, output := r.bash(g.prepare); code != 0 {

@@ -45,6 +45,11 @@ func TestCommandsOfTheFrontPages(t *testing.T) {
 					t.Logf("%s:%d: %s: %s", name, c.line, c.text, reason)
 					continue
 				}
+				if reason := cannotRun(c.text); reason != "" {
+					t.Logf("%s:%d: %s: %s", name, c.line, c.text, reason)
+					testlevel.NoteSkipped(t, reason)
+					continue
+				}
 				if r == nil {
 					r = newReader(t, root)
 				}
@@ -56,21 +61,31 @@ func TestCommandsOfTheFrontPages(t *testing.T) {
 	}
 }
 
-// leftOut says why this process does not run a command, or is "".
+// leftOut names the script that runs a command in place of this test, or is "".
 func leftOut(command string) string {
-	etcd := strings.Contains(command, "examples/etcd") || strings.Contains(command, "bbolt")
-	realServers := etcd || strings.Contains(command, "demo") || strings.HasPrefix(command, "simrun ")
 	switch {
 	case strings.HasPrefix(command, "go test ./... "):
 		return ".ci/run runs it"
+	case needsEtcd(command) && !testlevel.Long():
+		return ".ci/nightly runs it"
+	}
+	return ""
+}
+
+// cannotRun says why this machine cannot run a command, or is "".
+func cannotRun(command string) string {
+	realServers := needsEtcd(command) || strings.Contains(command, "demo") || strings.HasPrefix(command, "simrun ")
+	switch {
 	case realServers && native.Supported() != nil:
 		return native.Supported().Error()
 	case realServers && !strings.HasPrefix(runtime.Version(), "go1.26"):
 		return "the page shows the runs of servers that Go 1.26 has built"
-	case etcd && !testlevel.Long():
-		return ".ci/nightly runs it"
 	}
 	return ""
+}
+
+func needsEtcd(command string) bool {
+	return strings.Contains(command, "examples/etcd") || strings.Contains(command, "bbolt")
 }
 
 // reader has a copy of the repository, and simrun in its PATH.

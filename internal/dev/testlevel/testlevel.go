@@ -6,6 +6,7 @@
 package testlevel
 
 import (
+	"fmt"
 	"os"
 	"testing"
 )
@@ -18,6 +19,31 @@ func Costly(t testing.TB, reason string) {
 	t.Helper()
 	if !Full() || testing.Short() {
 		t.Skipf("this test %s: RAFTSIM_FULL=1 go test runs it", reason)
+	}
+}
+
+// Lacks skips a test that this machine cannot run, and calls [NoteSkipped].
+func Lacks(t testing.TB, why string) {
+	t.Helper()
+	NoteSkipped(t, why)
+	t.Skip(why)
+}
+
+// NoteSkipped tells the scripts in .ci that this machine cannot make a check of the test, so that its stage does not
+// count as passed. They name a file in RAFTSIM_SKIPPED.
+func NoteSkipped(t testing.TB, why string) {
+	t.Helper()
+	path := os.Getenv("RAFTSIM_SKIPPED")
+	if path == "" {
+		return
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	if _, err := fmt.Fprintf(file, "SKIPPED %s: %s\n", t.Name(), why); err != nil {
+		t.Fatal(err)
 	}
 }
 

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	sys "golang.org/x/sys/unix"
+
+	"raftsim/internal/dev/testlevel"
 )
 
 func at6(address string) Address { return Address{Family: AF_INET6, IP: at(address).IP} }
@@ -43,7 +45,7 @@ func (b binding) atPortOf(o object) Address {
 // Each kind of listener meets each other address, in a bind and in a dial. One socket holds the port for all addresses.
 func TestDualStackAgreesWithLinux(t *testing.T) {
 	if !hasIPv6() {
-		t.Skip("this machine has no ::1")
+		testlevel.Lacks(t, "this machine has no ::1")
 	}
 	all := []binding{
 		{at6("[::]:0"), 0}, {at6("[::]:0"), 1}, {at6("[::1]:0"), 0}, {at6("127.0.0.1:0"), 0}, {at6("127.0.0.1:0"), 1},
