@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/run/recordfile"
 )
 
 func TestSeedFilesRememberFlags(t *testing.T) {
@@ -82,6 +83,20 @@ func TestReadersOfASeedFileBuildNoUnusedUpgrade(t *testing.T) {
 		if strings.Contains(calls(), "next") {
 			t.Errorf("%s builds the upgrade", line)
 		}
+	}
+}
+
+func TestARecordNamesTheBuildThatMadeIt(t *testing.T) {
+	buildsServers(t)
+	t.Chdir(t.TempDir())
+	command(t, cli.ExitPass, "init cluster")
+	command(t, cli.ExitPass, "--cluster . run calm --save a.seed")
+	command(t, cli.ExitPass, "export a.seed --record --out old.record")
+	edit("sim/server/main.go", "check(folder.Sync())", "\ncheck(folder.Sync())")
+	command(t, cli.ExitPass, "export a.seed --record --out new.record")
+	before, after := must(recordfile.Read("old.record")), must(recordfile.Read("new.record"))
+	if before.Digest != after.Digest || before.Build == after.Build {
+		t.Errorf("want one digest and two builds; got %x of %s, and %x of %s", before.Digest, before.Build, after.Digest, after.Build)
 	}
 }
 

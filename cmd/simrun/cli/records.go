@@ -43,11 +43,12 @@ func (a *app) namedRecord(cmd *cobra.Command, name, seed string, set []string, h
 	return r, nil
 }
 
-// recordOfFile records the case of a seed file. If the run has the file's digest, the record names the file's build, because the
-// name of the current build can need programs that the case does not start. w may be nil.
+// recordOfFile records the case of a seed file. If the name of the current build can need programs that the case does not
+// start, a run with the file's digest gets the file's build. w may be nil.
 func recordOfFile(cat *scenarios.Catalogue, c *scenarios.Case, expect scenarios.Expect, w *record.Writer, hang time.Duration) (*record.Record, error) {
 	w = cmp.Or(w, new(record.Writer))
-	if w.NoBuild || expect.Program == "" {
+	system, _ := cat.Describe(c.Scenario) // the run reports the error
+	if w.NoBuild || expect.Program == "" || system.PrepareRun == nil {
 		return campaign.GuardedRecord(cat, c, w, hang)
 	}
 	w.NoBuild = true

@@ -211,12 +211,16 @@ const findingsOfARule = 32
 
 // Describe implements scenarios.Describer.
 func (s *System) Describe() scenarios.Description {
-	return scenarios.Description{
-		Records: true, Chaotic: true, Simpler: nemesis.SimplerFaults, EndsEarly: true, ListsOperations: true, PrepareRun: s.prepareRun,
+	d := scenarios.Description{
+		Records: true, Chaotic: true, Simpler: nemesis.SimplerFaults, EndsEarly: true, ListsOperations: true,
 		Build: s.build, Prepare: s.prepare, CarryOver: carryOver, Lacks: s.lacks, Futile: s.futile, Drawn: s.drawn, Flags: slices.Concat(s.pathFlag, s.Flags()),
 		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(s.file), Epochs: epochs,
 		Traits: scenarios.Traits{NeedsMostFaults: true},
 	}
+	if s.deferred != nil {
+		d.PrepareRun = s.prepareRun
+	}
+	return d
 }
 
 func ownRules() []checker.Rule {
