@@ -132,6 +132,9 @@ func bundleOfServers(t *testing.T, maker string) {
 	const flags = "--cluster . --setting cache=false"
 	w := newWorker(t, maker, flags+" --cover c.out")
 	w.findsTheSame("campaign mixed --seeds 1-6", flags)
+	const view = "--setting=cache=false view mixed --seed "
+	w.run(cli.ExitViolation, "report store", "--bundle .. "+view)
+	w.run(cli.ExitPass, view+"1 --out a.html")
 	w.lacksBuildOfStoredCase()
 	simrun(t, cli.ExitPass, "run calm --cover c.out "+flags)
 	w.run(cli.ExitPass, "run calm --cover c.out")

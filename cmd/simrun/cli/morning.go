@@ -120,7 +120,8 @@ func (a *app) reportStores(dirs []string, f *morningFlags) error {
 		}
 		stores = append(stores, s)
 		place = &nightreport.Place{
-			Store: dir, Files: s.Files(), From: filepath.Dir(f.out), Call: a.program(), Program: campaign.Program(cmp.Or(a.command, a.name)), Next: place,
+			Store: dir, Files: s.Files(), From: filepath.Dir(f.out), Next: place,
+			Call: a.program(), Program: campaign.Program(cmp.Or(a.command, a.name)), Bundle: a.bundle.Path,
 		}
 	}
 	h, err := store.HistoryOf(stores, f.expect)

@@ -52,21 +52,35 @@ var serverFlags = []string{
 	"--cluster", "--server-version", "--server-dir", "--upgrade-version", "--setting", "--faults", "--only-operations", "--disk-model", "--race", "--server-arg",
 }
 
+// flagsOf returns the flags that select the real servers of a campaign, quoted for a shell. ok is false if the store lacks
+// them, or has other flags than serverFlags.
+func flagsOf(plan *store.Plan, words []store.Word) (flags []string, ok bool) {
+	at := slices.IndexFunc(words, func(w store.Word) bool { return w.Group == store.GroupFlags && w.Name == plan.Build.Hash })
+	if at < 0 {
+		return nil, plan.Build.Servers == ""
+	}
+	for flag := range strings.SplitSeq(words[at].Doc, "\n") {
+		key, value, hasValue := strings.Cut(flag, "=")
+		if !hasValue || !slices.Contains(serverFlags, key) {
+			return nil, false
+		}
+		flags = append(flags, key+"="+campaign.Quoted(value))
+	}
+	return flags, true
+}
+
 // viewCommand returns the command that shows the run of an outage, or "" if no command is safe to paste.
 func (p Place) viewCommand(o evidence.Outage, plan *store.Plan, words []store.Word) string {
-	isOfBuild := func(w store.Word) bool { return w.Group == store.GroupFlags && w.Name == plan.Build.Hash }
-	if at := slices.IndexFunc(words, isOfBuild); at >= 0 {
-		p.Call = p.Program
-		for flag := range strings.SplitSeq(words[at].Doc, "\n") {
-			key, value, hasValue := strings.Cut(flag, "=")
-			if !hasValue || !slices.Contains(serverFlags, key) {
-				return ""
-			}
-			p.Call += " " + key + "=" + campaign.Quoted(value)
-		}
-	} else if plan.Build.Servers != "" { // the built-in Raft has scenarios with the same names
+	flags, ok := flagsOf(plan, words)
+	if !ok { // the built-in Raft has scenarios with the same names
 		return ""
 	}
+	call := []string{p.Program}
+	if p.Bundle != "" {
+		call = append(call, "--bundle", campaign.Quoted(p.Bundle))
+		flags = slices.DeleteFunc(flags, func(flag string) bool { return strings.HasPrefix(flag, "--cluster=") })
+	}
+	p.Call = strings.Join(append(call, flags...), " ")
 	for _, c := range p.seedCommands(o.Scenario, o.Seed, plan.Set) {
 		if c.What == "view" && len(c.Line) <= longestPaste {
 			return sim.Printable(c.Line)

@@ -32,6 +32,10 @@ func TestAvailability(t *testing.T) {
 		}
 	}
 
+	if got := place.viewCommand(evidence.Outage{Scenario: "mixed", Seed: 1}, new(store.Plan), nil); got != "simrun view mixed --seed 1" {
+		t.Errorf("for the built-in Raft: %s", got)
+	}
+
 	plan.Set = []string{"a=b c"}
 	h.Words = append(h.Words, store.Word{Name: plan.Build.Hash, Group: store.GroupFlags, Doc: "--cluster=.\n--faults=kill;x"})
 	plan.Tally.Evidence.Outage = evidence.Outage{Length: 25e8, From: 1e9, Scenario: "stock", Seed: 7}
@@ -54,14 +58,15 @@ func TestALargeCampaignDoesNotHideTheShareOfASmallOne(t *testing.T) {
 	large := h.Last().Plans[0]
 	large.Tally.Counters = map[string]uint64{"operations": 10_000, "completed": 10_000}
 	small := large
-	small.Scenarios, small.Build = []string{"queue"}, store.Build{Version: "v2"}
+	small.Scenarios, small.Build = []string{"queue"}, store.Build{Hash: "v2"}
+	h.Words = append(h.Words, store.Word{Name: "v2", Group: store.GroupFlags, Doc: "--cluster=demo"})
 	small.Tally.Counters = map[string]uint64{"operations": 10, "completed": 4}
 	small.Tally.Evidence.Outage = evidence.Outage{Length: 2e9, Scenario: "queue", Seed: 7}
 	large.Tally.Evidence.Outage = evidence.Outage{Length: 3e9, Scenario: "stock", Seed: 5}
 	h.Last().Plans = []store.PlanResult{large, small}
 
 	r := New(h, Place{Program: "simrun", Files: f.store.Files()})
-	for _, want := range []string{"10,004 of 10,010", "stock seed 5", "the lowest share is 40.0 %, in queue on build v2"} {
+	for _, want := range []string{"10,004 of 10,010", "stock seed 5", "the lowest share is 40.0 %, in queue with --cluster=demo on build v2"} {
 		if got := r.Outline().Availability; !strings.Contains(got, want) {
 			t.Errorf("%q is not in: %s", want, got)
 		}

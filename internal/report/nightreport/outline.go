@@ -410,11 +410,11 @@ func (r *Report) planLines() (all []Line) {
 	return all
 }
 
-// title names the scenarios and options of a campaign.
+// title names the scenarios, flags and options of a campaign.
 func (p *Plan) title() string {
 	what := some(p.Scenarios, 15)
-	if len(p.Set) > 0 {
-		what += " with " + some(p.Set, 10)
+	if choices := slices.Concat(p.Flags, p.Set); len(choices) > 0 {
+		what += " with " + some(choices, 10)
 	}
 	return name(what)
 }

@@ -21,6 +21,8 @@ type Place struct {
 	Call string
 	// Program is Call without the flags that select the system under test.
 	Program string
+	// Bundle is the folder that the command has from --bundle, or "".
+	Bundle string
 	// Next is the place of a further store of the same report, or nil.
 	Next *Place
 }

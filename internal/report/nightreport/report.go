@@ -77,6 +77,8 @@ type Plan struct {
 	Runs       uint64          `json:"runs"`
 	Used       time.Duration   `json:"used_ns"` // by all shards
 
+	// Flags select its real servers, and are quoted for a shell. Older stores have none.
+	Flags []string `json:"flags,omitempty"`
 	// Availability is nil if the campaign has no operations of clients.
 	Availability *Availability `json:"availability,omitempty"`
 }
@@ -163,10 +165,12 @@ func New(h *store.History, p Place) *Report {
 	r.Night, r.Absent, r.Lost, r.Gap = last.Name, last.Absent, last.Lost, last.Gap
 	r.Unreplayed = slices.DeleteFunc(slices.Clone(last.Replays), func(c store.Replay) bool { return c.Outcome != store.Unreadable })
 	for i := range last.Plans {
+		served := availability(last.Plans[i:i+1], h.Words, p)
 		p := &last.Plans[i]
 		runs := p.Tally.Total()
+		flags, _ := flagsOf(&p.Plan, h.Words)
 		r.Plans = append(r.Plans, Plan{
-			Build: p.Build, Scenarios: p.Scenarios, Set: p.Set, Seeds: p.Seeds, Shards: p.Shards,
+			Build: p.Build, Scenarios: p.Scenarios, Set: p.Set, Seeds: p.Seeds, Shards: p.Shards, Flags: flags, Availability: served,
 			Missing: p.Missing, Unfinished: p.Unfinished, Failures: p.Failures, Runs: runs.Judged() + runs.Failed, Used: p.Used,
 		})
 	}
@@ -185,9 +189,6 @@ func New(h *store.History, p Place) *Report {
 		r.Evidence.Sentence += sinceLastNew(r.Nights)
 	}
 	r.Availability = availability(last.Plans, h.Words, p)
-	for i := range r.Plans {
-		r.Plans[i].Availability = availability(last.Plans[i:i+1], h.Words, p)
-	}
 	r.Also = maps.Clone(last.Tally.Also)
 	for _, s := range last.Tally.Sightings {
 		delete(r.Also, s.Identity)
