@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/machinecopy"
 	"raftsim/scenarios/record"
+	"raftsim/sim"
 )
 
 const oddText = "it's $(echo x) ```\n# <b>"
@@ -58,7 +59,7 @@ func TestFaultsAreActions(t *testing.T) {
 	})
 	mustHave(t, files, "sleep 1.5 ms at `db/tx.go:57`", "Block traffic between 1 and 2, from 3 to 1.", "4. 0.000000 s: `kill -9` 1.",
 		"`rename(/d/a, /d/b)` was not synced by an `fsync` of the directory `/d`. `/d/b` is gone.",
-		"`write` to `/d/c.tmp` at 0.000000 s was not synced: no `fsync` followed. `/d/c` has 0 bytes afterwards.")
+		"`write` to `/d/c.tmp` at 0.000000 s was not synced: no `fsync` followed. The file was then renamed. `/d/c` has 0 bytes afterwards.")
 }
 
 func TestALongCaseStaysShort(t *testing.T) {
@@ -72,4 +73,23 @@ func TestALongCaseStaysShort(t *testing.T) {
 		}
 	})
 	mustHave(t, files, "not fully shrunk", "15 of 1002 steps", "Send `grant`")
+}
+
+func TestStepsOfALostBulkWrite(t *testing.T) {
+	const second = sim.Time(time.Second)
+	w := new(record.Writer)
+	w.AddProcess(1, "server")
+	w.Add(1, kind.Command, "", "args", []string{"server"})
+	w.Add(0, kind.Fault, "", "name", "stall", "timed", true, "for", time.Minute)
+	w.Add(2, kind.Invoked, "", "number", 1, "what", "put other", "bulk", true)
+	write := w.Add(2, kind.Invoked, "", "number", 2, "what", "put lost", "bulk", true, "asked", "n1")
+	read := w.Add(2, kind.Invoked, "", "number", 3, "what", "get lost", "began", int64(2*second))
+	rec := w.Finish(record.Summary{FaultsEnd: second})
+	rec.Event(read).At = 3 * second
+	rec.Findings = []record.Finding{{Violation: checker.Violation{Rule: "write-lost"}, Shows: read, Contradicts: []uint64{write, read}}}
+	files := Files(rec, machinecopy.Moment{})
+	mustHave(t, files, "they show the failure: 3, 5.", "3. 0.000000 s: Send `put lost` to n1", "4. 1.000000 s: End each fault", "5. 2.000000 s: Send `get lost`")
+	if !strings.Contains(string(files["steps.md"]), "put other") {
+		t.Errorf("steps.md lacks a bulk write:\n%s", files["steps.md"])
+	}
 }

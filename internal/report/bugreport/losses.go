@@ -44,7 +44,7 @@ func loss(e *record.Event) (cause, result string) {
 	if e.Int("has") < 0 {
 		result = file + " is gone."
 	} else if len(undone) > 0 {
-		result = fmt.Sprintf("%s is the earlier file again, with %d bytes.", file, e.Int("has"))
+		result = fmt.Sprintf("%s names the same file as before that call, which has %d bytes.", file, e.Int("has"))
 	}
 	if len(undone) > 0 {
 		call := code(undone[0] + "(" + strings.Join(undone[1:], ", ") + ")")
@@ -57,6 +57,9 @@ func loss(e *record.Event) (cause, result string) {
 	switch {
 	case e.Value("written") != nil:
 		call = fmt.Sprintf("`write` to %s at %s", code(cmp.Or(e.Str("written-as"), e.Str("file"))), seconds(sim.Time(e.Int("written"))))
+		if e.Str("written-as") != "" {
+			result = "The file was then renamed. " + result
+		}
 	case e.Int("mapped") != 0:
 		call = "store to the `mmap` of " + file
 	}

@@ -29,7 +29,8 @@ Some steps show what a request or an arranged fault just before them does.`
 as that file system does. The simulator has tried both`
 	onFiles = `**The disks are simulated.** No real file system wrote these files, and a simulated power loss can drop any change that was not synced.
 Each server's folder has its disk (files), its output (log), its stacks (goroutines) and its command line (command).
-The file history has all requests and responses, and events has all faults. With raftsim and the same setup, case.seed repeats the run.`
+The file history has the requests and responses, but not all bulk writes and their reads. The file events has all faults.
+With raftsim and the same setup, case.seed repeats the run.`
 )
 
 type report struct {
@@ -86,9 +87,9 @@ func Files(rec *record.Record, at machinecopy.Moment) map[string][]byte {
 	files["steps.md"] = []byte("# All steps\n\n" + numbered(all) + "\n")
 	shown := chosen(all)
 	if len(shown) < len(all) {
-		r.add(fmt.Sprintf("These are %d of %d steps; earlier steps and failed requests are left out first. [steps.md](steps.md) has all.", len(shown), len(all)))
+		r.add(fmt.Sprintf("These are %d of %d steps; bulk writes, earlier steps and failed requests are left out first. [steps.md](steps.md) has all.", len(shown), len(all)))
 	}
-	r.add(numbered(shown))
+	r.add(whereItShows(shown), numbered(shown))
 	r.addResult(why)
 	r.add("## Files", "The files show this moment of the run: "+code(at.Folder())+".\n"+onFiles)
 	files[FirstPage] = []byte(strings.TrimSuffix(r.text.String(), "\n"))

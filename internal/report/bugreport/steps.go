@@ -24,6 +24,7 @@ const (
 	groupNoise
 	groupRetry    // requests that fail after the faults have ended
 	groupTooEarly // reads that fail while the servers start
+	groupBulk     // an earlier step stands for these writes
 )
 
 type step struct {
@@ -31,22 +32,32 @@ type step struct {
 	group     group
 	text      string
 	operation string // the name of a request
+	shows     bool   // it is a part of the failure
 }
 
 // steps returns what a person must do, up to the finding.
 func (r *report) steps() (all []step) {
 	last := slices.Max(append([]uint64{r.finding.Shows}, r.finding.Contradicts...))
-	hasBegun := false
+	hasBegun, outlasts := false, false
 	for i := range r.Events {
 		e := &r.Events[i]
 		if last != 0 && e.Number > last {
 			break
 		}
+		if outlasts && e.At >= r.FaultsEnd {
+			all = append(all, step{at: r.FaultsEnd, group: groupAlways, text: "End each fault that still lasts."})
+			outlasts = false
+		}
 		g, text := r.stepOf(i)
 		if text == "" {
 			continue
 		}
-		if slices.Contains(r.finding.Contradicts, e.Number) {
+		outlasts = outlasts || r.isCutShort(e)
+		if e.Int("bulk") != 0 {
+			g = groupBulk
+		}
+		shows := slices.Contains(r.finding.Contradicts, e.Number)
+		if shows {
 			g, text = groupAlways, text+" **This is a part of the failure.**"
 		}
 		hasBegun = hasBegun || g != groupUnanswered && e.Kind != kind.Command
@@ -56,16 +67,37 @@ func (r *report) steps() (all []step) {
 		} else if g == groupUnanswered && e.At >= r.FaultsEnd {
 			g = groupRetry
 		}
-		all = append(all, step{at: e.At, group: g, text: text, operation: name})
+		all = append(all, step{at: cmp.Or(sim.Time(e.Int("began")), e.At), group: g, text: text, operation: name, shows: shows})
 	}
+	slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 	return all
 }
 
+// isCutShort reports whether an event is a fault whose stated length goes beyond the end of all faults.
+func (r *report) isCutShort(e *record.Event) bool {
+	isTimedFault := e.Kind == kind.Fault && e.Int("timed") != 0
+	return isTimedFault && e.At < r.FaultsEnd && r.FaultsEnd < e.At+sim.Time(e.Int("for"))
+}
+
+// whereItShows points to the steps that are a part of the failure, or returns "".
+func whereItShows(steps []step) string {
+	var numbers []string
+	for i, s := range steps {
+		if s.shows {
+			numbers = append(numbers, fmt.Sprint(i+1))
+		}
+	}
+	if numbers == nil {
+		return ""
+	}
+	return "Read these steps first, because they show the failure: " + strings.Join(numbers, ", ") + "."
+}
+
 // chosen keeps the last steps of each group, and the last successes and failures of each kind of request, because a failed one
-// can take effect too. A short case loses only early failures and retries.
+// can take effect too. A short case loses only early failures, retries and bulk writes.
 func chosen(all []step) (kept []step) {
 	const fitOnPage, ofEachOperation = 80, 2
-	room := [...]int{groupAlways: len(all), groupFault: 35, groupDelay: 12, groupRequest: 12, groupUnanswered: 5, groupNoise: 3, groupRetry: 5, groupTooEarly: 0}
+	room := [...]int{groupAlways: len(all), groupFault: 35, groupDelay: 12, groupRequest: 12, groupUnanswered: 5, groupNoise: 3, groupRetry: 5, groupTooEarly: 0, groupBulk: 0}
 	telling := slices.DeleteFunc(slices.Clone(all), func(s step) bool { return s.group >= groupRetry })
 	if len(telling) <= fitOnPage {
 		for g := range groupRetry {
@@ -189,7 +221,7 @@ func (r *report) request(e *record.Event) (group, string) {
 	if whole := sent.Str("request"); whole != "" {
 		what += " as " + code(shortened(whole))
 	}
-	text := fmt.Sprintf("Send %s to %s (%s#%d). ", what, cmp.Or(sent.Str("server"), "a server"), e.Proc, e.Int("number"))
+	text := fmt.Sprintf("Send %s to %s (%s#%d). ", what, cmp.Or(sent.Str("server"), e.Str("asked"), "a server"), e.Proc, e.Int("number"))
 	switch {
 	case done.Kind != "":
 		return groupRequest, text + fmt.Sprintf("Result from %s at %s: %s.", campaign.Markdown(done.Str("server")), seconds(done.At), code(shortened(done.Str("answer"))))

@@ -49,7 +49,8 @@ const (
 	// Panicked: the program fails by itself. Values: reason, stack, [race] (1 if stack has several stacks, each with a title).
 	Panicked = "panicked"
 	// Invoked: a client begins an operation. Values: number (from 1 for each client), what (in the
-	// user's words: "set k0 17"), [key].
+	// user's words: "set k0 17"), [key]. A bulk client adds asked (the server), and for a write bulk (1).
+	// The event of its read comes with the response, and has began (the time of the request).
 	Invoked = "invoked"
 	// Handled: a server gets or answers an operation. Values: client (a process), number.
 	Handled = "handled"

@@ -250,7 +250,8 @@ func (ch *bulkCheck) addRead(s *suspect, read *operation) {
 		write := s.writes[len(s.writes)-1]
 		what += fmt.Sprintf(" (after the bulk write %.40s at %v)", write.what(), time.Duration(write.began).Round(time.Millisecond))
 	}
-	ch.note(who, kind.Invoked, fmt.Sprintf("begins %s at %s: %s", read.name(), read.Server, what), "number", read.Number, "what", what, "key", read.Key)
+	ch.note(who, kind.Invoked, fmt.Sprintf("begins %s at %s: %s", read.name(), read.Server, what),
+		"number", read.Number, "what", what, "key", read.Key, "asked", read.Server, "began", int64(read.began))
 	ch.note(who, kind.Completed, fmt.Sprintf("has the response to %s%s: %.60s", read.name(), read.fromAnother(), read.answerText()),
 		"number", read.Number, "answer", read.answerText(), "server", read.endedAt)
 }

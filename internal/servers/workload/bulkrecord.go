@@ -28,7 +28,8 @@ func (ch *bulkCheck) recordWrite(c *bulkClient) {
 	o := ch.whole(c.key, c.op)
 	switch who := ch.showClient(o); {
 	case c.task != noTask:
-		e.Add(who, kind.Invoked, fmt.Sprintf("begins %s at %s: %s", o.name(), o.Server, o.what()), "number", o.Number, "what", o.what(), "key", o.Key)
+		e.Add(who, kind.Invoked, fmt.Sprintf("begins %s at %s: %s", o.name(), o.Server, o.what()),
+			"number", o.Number, "what", o.what(), "key", o.Key, "asked", o.Server, "bulk", true)
 	case o.outcome == answered:
 		e.Add(who, kind.Completed, "has the response to "+o.name()+": ok", "number", o.Number, "answer", "ok", "server", stage.NameOf(c.server))
 	default:
