@@ -209,28 +209,21 @@ tool() { go build -modfile=tools/go.mod -o "$work/" "$1"; }
 # build NAME [FLAG...] builds the command as $work/NAME.
 build() { go build "${@:2}" -o "$work/$1" ./cmd/simrun; }
 
-# as_campaign SEEDS COMMAND... and one_by_one SEEDS COMMAND... print the results of the first seeds of the scenario mixed.
-as_campaign() { "${@:2}" campaign mixed --seeds "1-$1" --format json; }
-one_by_one() {
-	local seed
-	for seed in $(seq "$1"); do "${@:2}" run mixed --seed "$seed" --format json; done
-}
-
-# digests FILE COMMAND... writes the sorted digests that the command prints.
+# digests FILE SEEDS COMMAND... writes the sorted digests of the first seeds of the scenario mixed.
 digests() {
-	"${@:2}" >"$work/results.json"
+	"${@:3}" campaign mixed --seeds "1-$2" --format json >"$work/results.json"
 	grep -oE '"digest": *"[^"]+"' "$work/results.json" | tr -d ' ' | sort >"$1" || {
 		echo "the results name no digest"
 		return 1
 	}
 }
 
-# same_digests as_campaign|one_by_one SEEDS COMMAND... compares the runs of another build or setting with those of the plain build.
+# same_digests SEEDS COMMAND... compares the runs of another build or setting with those of the plain build.
 same_digests() {
-	local reference=$work/digests-$1-$2
+	local reference=$work/digests-$1
 	if [ ! -s "$reference" ]; then
 		build simrun
-		digests "$reference" "$1" "$2" "$work/simrun"
+		digests "$reference" "$1" "$work/simrun"
 	fi
 	digests "$work/digests" "$@"
 	if ! cmp -s "$reference" "$work/digests"; then
@@ -256,7 +249,7 @@ on_32_bits() {
 	# shellcheck disable=SC2086 # one word per package
 	CGO_ENABLED=0 GOARCH=$arch go test -timeout="$2" $packages
 	CGO_ENABLED=0 GOARCH=$arch build simrun-32
-	same_digests as_campaign "$1" "$work/simrun-32"
+	same_digests "$1" "$work/simrun-32"
 }
 
 # with_race_detector SEEDS TIMEOUT tests the packages that have goroutines, and compares digests.
@@ -269,13 +262,13 @@ with_race_detector() {
 	fi
 	go test -race -timeout="$2" ./scenarios/campaign/... ./cmd/...
 	build simrun-race -race
-	same_digests as_campaign "$1" "$work/simrun-race"
+	same_digests "$1" "$work/simrun-race"
 }
 
 # in_webassembly SEEDS compares digests. It runs the program with wazero, which scenarios/hosted requires and Go builds on every machine.
 in_webassembly() {
 	go build -C scenarios/hosted -o "$work/" github.com/tetratelabs/wazero/cmd/wazero
 	GOOS=wasip1 GOARCH=wasm build simrun-wasi
-	# A campaign asks for the state of signals, which panics under WASI.
-	same_digests one_by_one "$1" "$work/wazero" run -cachedir="$work/compiled" "$work/simrun-wasi"
+	mkdir "$work/wasi-files"
+	same_digests "$1" "$work/wazero" run -mount="$work/wasi-files:/" "$work/simrun-wasi"
 }

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
-	"os/signal"
 	"runtime"
 	"slices"
 	"strings"
@@ -158,11 +156,7 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 	if f.pages { // it takes a minute the first time
 		pages = a.newPager(f.hang)
 	}
-	var closed []os.Signal       // of the terminal
-	if !signal.Ignored(hangup) { // nohup
-		closed = append(closed, hangup)
-	}
-	ctx, release := untilInterrupted(closed...)
+	ctx, release := untilInterrupted(closedTerminal()...)
 	defer release()
 	if h, ok := a.subject.Reporter.(halter); ok {
 		h.HaltRunsAt(soonAfter(ctx))

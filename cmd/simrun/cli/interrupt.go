@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"os/signal"
+	"runtime"
 	"syscall"
 	"time"
 
@@ -26,6 +27,15 @@ func untilInterrupted(more ...os.Signal) (ctx context.Context, release context.C
 		}
 	}()
 	return ctx, release
+}
+
+// closedTerminal returns the signal at the end of a terminal session, unless nohup has turned it off. WebAssembly has no
+// signals, and signal.Ignored panics there.
+func closedTerminal() []os.Signal {
+	if runtime.GOARCH == "wasm" || signal.Ignored(hangup) {
+		return nil
+	}
+	return []os.Signal{hangup}
 }
 
 // halter is a subject.Reporter whose runs can take any time, as those of Go tests can.
