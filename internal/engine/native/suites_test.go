@@ -237,7 +237,7 @@ var longSuites = []suite{
 		needs: map[string][]string{"TestVendorStamp": {"go.mod", "vendor.json", "LICENSE-SQLITE_VEC", "lib", "vec"}},
 		limits: map[string]string{
 			"executable file not found": "no other programs",
-			"seh_test.go:95":            "no SIGBUS",
+			"seh.db-shm, in the page":   "only a build with cgo can recover from SIGBUS",
 		},
 		leftOut: map[string]string{
 			"TestRegisteredFunctions/QueryContext_with_context_expiring": timedWork,
