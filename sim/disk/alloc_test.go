@@ -107,3 +107,30 @@ func noisyWithoutFailures(t fataler) sim.FatesConfig {
 		return sim.Noise{}
 	}}
 }
+
+func TestTheNextRunGetsNoLargeBuffer(t *testing.T) {
+	b := busyBench(t, 1)
+	if err := b.fates.Reset(noisyWithoutFailures(t)); err != nil {
+		t.Fatal(err)
+	}
+	f, err := b.disk.FS().Create("database")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := f.WriteAt(make([]byte, 2*spareBytesMax), 0); err != nil {
+		t.Fatal(err)
+	}
+	f.Sync(1)
+	b.run(1 << 40)
+	b.disk.Reset(Options{})
+	kept := 0
+	for _, n := range b.disk.spare {
+		kept += cap(n.view) + cap(n.durable)
+	}
+	for _, p := range b.disk.pending.slots {
+		kept += cap(p.change.data)
+	}
+	if kept > spareBytesMax {
+		t.Errorf("the disk keeps %d bytes", kept)
+	}
+}

@@ -137,7 +137,7 @@ func New(k *sim.Kernel, owner sim.ProcID, o Options) *Disk {
 	return d
 }
 
-// Reset empties the disk for another run, and keeps its memory. Call it after the reset of the
+// Reset empties the disk for another run, and keeps the memory of small files. Call it after the reset of the
 // kernel, so that no event of the earlier run arrives.
 func (d *Disk) Reset(o Options) {
 	if o.SyncLatency < 0 || o.SyncPerByte < 0 {
@@ -152,6 +152,7 @@ func (d *Disk) Reset(o Options) {
 	d.life++
 	d.incarnation = 1
 	d.pending.reset()
+	d.dropLargeBuffers()
 	d.lastDone, d.written, d.stalledUntil = 0, 0, 0
 	d.trap, d.full, d.misled = trap{}, full{}, misled{}
 	clear(d.readErrors)
@@ -165,6 +166,26 @@ func (d *Disk) Reset(o Options) {
 // spareMax bounds the number of removed files whose memory is kept. A log that is never cut has
 // thousands of files. In time, each would keep as much memory as the largest file.
 const spareMax = 64
+
+// spareBytesMax bounds each buffer that the next run gets. That run gives it to any file, so a database of many megabytes
+// would leave one more large buffer in each run.
+const spareBytesMax = 1 << 20
+
+// dropLargeBuffers is for a disk without files and syncs.
+func (d *Disk) dropLargeBuffers() {
+	drop := func(buffer *[]byte) {
+		if cap(*buffer) > spareBytesMax {
+			*buffer = nil
+		}
+	}
+	for _, n := range d.spare {
+		drop(&n.view)
+		drop(&n.durable)
+	}
+	for i := range d.pending.slots {
+		drop(&d.pending.slots[i].change.data)
+	}
+}
 
 // empty removes all files and names.
 func (d *Disk) empty() {
