@@ -7,10 +7,16 @@ import (
 	"os"
 )
 
-// journal is the file of the primary. It has a line with the whole state after each write.
+// journal is the file of the primary. It has a line for each write.
 type journal struct{ file *os.File }
 
-// openJournal returns the last whole state, too.
+// change is such a line. It counts only if the state has the position After, so a lost line takes those that build on it.
+type change struct {
+	After, Position uint64
+	Key, Value      string
+}
+
+// openJournal returns its state, too.
 func openJournal() (journal, state) {
 	file, err := os.OpenFile("journal", os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o644)
 	check(err)
@@ -22,19 +28,20 @@ func openJournal() (journal, state) {
 	syncFolder()
 	text, err := io.ReadAll(file)
 	check(err)
-	var last state
+	last := state{Values: map[string]string{}}
 	for line := range bytes.Lines(text) {
-		if json.Valid(line) {
-			last = state{}
-			check(json.Unmarshal(line, &last))
+		var c change
+		err := json.Unmarshal(line, &c)
+		if err == nil && c.After == last.Position {
+			last.apply(c)
 		}
 	}
 	return j, last
 }
 
 // add begins with a line end, because the file can end in a torn line.
-func (j journal) add(s state) {
-	line, err := json.Marshal(s)
+func (j journal) add(c change) {
+	line, err := json.Marshal(c)
 	check(err)
 	_, err = j.file.Write(append([]byte("\n"), line...))
 	check(err)

@@ -26,19 +26,24 @@ const (
 	memberMark = "member" // this server has been a part of the formed cluster
 )
 
-// state is what the servers replicate. A write makes a new map, so copies can share one.
+// state is what the servers replicate.
 type state struct {
 	// Position is the time of the last write. A count would repeat after a loss, and inspections would then find each loss
 	// that the judges of the answers miss.
 	Position uint64
 	Values   map[string]string // the values of a log are lines
+	Digest   uint32            // the sum of the checksums of Values
 }
 
-func (s state) with(key, value string) state {
-	values := map[string]string{}
-	maps.Copy(values, s.Values)
-	values[key] = value
-	return state{Position: s.Position, Values: values}
+func (s *state) apply(c change) {
+	checksum := func(value string) uint32 { return crc32.ChecksumIEEE([]byte(c.Key + "=" + value)) }
+	s.Digest += checksum(c.Value) - checksum(s.Values[c.Key])
+	s.Position, s.Values[c.Key] = c.Position, c.Value
+}
+
+func (s state) clone() state {
+	s.Values = maps.Clone(s.Values)
+	return s
 }
 
 type server struct {
@@ -75,13 +80,15 @@ func newServer(name string) *server {
 }
 
 func (s *server) follow() {
+	var copied string // the position of the last copy
 	for sleepUntil(*copyAfter); ; time.Sleep(copyPause) {
-		r, err := s.askPrimary(request{Name: "copy", Key: s.name})
-		if err != nil {
+		r, err := s.askPrimary(request{Name: "copy", Key: s.name, Old: copied})
+		if err != nil || r.Outcome != done {
 			continue
 		}
+		copied = fmt.Sprint(r.State.Position)
 		if has("diverges") && s.restarted { // no client reads this key
-			r.State = r.State.with("left over", s.name)
+			r.State.apply(change{Position: r.State.Position, Key: "left over", Value: s.name})
 		}
 		if !isMarked(memberMark) {
 			mark(memberMark)
@@ -132,8 +139,7 @@ func (s *server) handle(q request) (r reply) {
 func (s *server) status() reply {
 	s.Lock()
 	defer s.Unlock()
-	digest := crc32.ChecksumIEEE(fmt.Append(nil, s.state.Values))
-	return replyWith(fmt.Sprintf("position:%d\ndigest:%x", s.state.Position, digest))
+	return replyWith(fmt.Sprintf("position:%d\ndigest:%x", s.state.Position, s.state.Digest))
 }
 
 // carryOut is the work of the primary.
@@ -143,7 +149,10 @@ func (s *server) carryOut(q request) reply {
 	switch {
 	case q.Name == "copy":
 		s.join(q.Key)
-		return reply{Outcome: done, State: s.state}
+		if q.Old == fmt.Sprint(s.state.Position) { // the follower has this state
+			return reply{Outcome: refused}
+		}
+		return reply{Outcome: done, State: s.state.clone()}
 	case q.isRead():
 		return s.read(q.Key)
 	case q.Name == "members", q.Name == "add", q.Name == "remove":
@@ -173,7 +182,7 @@ func (s *server) read(key string) reply {
 	case !has("old-read"):
 		return replyWith(s.state.Values[key])
 	case time.Since(s.cachedAt) > cacheTime: // all reads use this cache, so they never go back
-		s.cache, s.cachedAt = s.state, time.Now()
+		s.cache, s.cachedAt = s.state.clone(), time.Now()
 	}
 	return replyWith(s.cache.Values[key])
 }
@@ -198,7 +207,7 @@ func (s *server) write(q request) reply {
 }
 
 func (s *server) store(key, value string) {
-	s.state = s.state.with(key, value)
-	s.state.Position = max(s.state.Position+1, uint64(time.Now().UnixMicro()))
-	s.journal.add(s.state)
+	c := change{After: s.state.Position, Position: max(s.state.Position+1, uint64(time.Now().UnixMicro())), Key: key, Value: value}
+	s.state.apply(c)
+	s.journal.add(c)
 }
