@@ -57,9 +57,6 @@ func loss(e *record.Event) (cause, result string) {
 	switch {
 	case e.Value("written") != nil:
 		call = fmt.Sprintf("`write` to %s at %s", code(cmp.Or(e.Str("written-as"), e.Str("file"))), seconds(sim.Time(e.Int("written"))))
-		if e.Str("written-as") != "" {
-			result = "The file was then renamed. " + result
-		}
 	case e.Int("mapped") != 0:
 		call = "store to the `mmap` of " + file
 	}
@@ -72,6 +69,9 @@ func loss(e *record.Event) (cause, result string) {
 	}
 	if e.Int("to") > 0 {
 		result = fmt.Sprintf("Bytes between the offsets %d and %d are lost. %s", e.Int("from"), e.Int("to"), result)
+	}
+	if e.Str("written-as") != "" {
+		result = "The file was then renamed. " + result
 	}
 	if e.Int("damaged") > 0 {
 		result += fmt.Sprintf(" Of these, %d hold old data, zeros or garbage.", e.Int("damaged"))
