@@ -64,7 +64,9 @@ stage_test() {
 	in_modules long_tests
 }
 
-long_tests() { go test -timeout="$test_limit" $(go list ./... | grep -vxE 'raftsim/internal/(command|dev/pagetest|dev/grid)'); }
+long_tests() { go list ./... | grep -vxE 'raftsim/internal/(command|dev/pagetest|dev/grid)' | on_each_core test test_package; }
+
+test_package() { go test -timeout="$test_limit" "$1"; }
 
 stage_command() {
 	install_c_tools

@@ -15,7 +15,7 @@ memory_runs=${RAFTSIM_MEMORY_RUNS:-1000}
 memory_limit=1024 # MiB
 
 replay_servers() {
-	local name condition conditions=(busy folder) equal total=0 failed=0
+	local name conditions=(busy folder) failed=0
 	build simrun
 	copy_examples "$work/folder"
 	if [ "$(id -u)" = 0 ] && command -v setpriv >/dev/null; then
@@ -28,26 +28,31 @@ replay_servers() {
 		skip "replays as another user" "they need root and setpriv"
 	fi
 	for name in ${RAFTSIM_SERVERS:-$(examples_in_go)}; do
-		if [ "$name" = etcd ]; then
-			with_memory || failed=1
-		else
-			campaign "$name" scenarios/hosted "$work/out" "$seeds" >"$work/results.json"
-		fi
-		runs_of "$work/results.json" | sed -n "1,${seeds}p" >"$work/first"
-		echo "    $name: $(wc -l <"$work/first") first runs, $(cut -d' ' -f3 "$work/first" | sort -u | wc -l) different digests, $(grep -c ' violation ' "$work/first") violations"
-		for condition in "${conditions[@]}"; do
-			"replay_$condition" "$name" >"$work/results.json"
-			runs_of "$work/results.json" >"$work/again"
-			equal=$(grep -cxFf "$work/first" "$work/again") || true
-			total=$((total + equal))
-			echo "    $name, $condition: $equal of $seeds replays are equal"
-			if [ "$equal" != "$seeds" ]; then
-				diff "$work/first" "$work/again" | sed -n '1,20p' || true
-				failed=1
-			fi
-		done
+		unless_passed "servers-$name" replay_example "$name" "${conditions[@]}" || failed=1
 	done
-	echo "    $total replays are equal"
+	return "$failed"
+}
+
+# replay_example NAME CONDITION... makes the first runs of an example, and replays them under each condition.
+replay_example() {
+	local name=$1 condition equal failed=0
+	if [ "$name" = etcd ]; then
+		with_memory || failed=1
+	else
+		campaign "$name" scenarios/hosted "$work/out" "$seeds" >"$work/results.json" || return
+	fi
+	runs_of "$work/results.json" | sed -n "1,${seeds}p" >"$work/first" || return
+	echo "    $name: $(wc -l <"$work/first") first runs, $(cut -d' ' -f3 "$work/first" | sort -u | wc -l) different digests, $(grep -c ' violation ' "$work/first") violations"
+	for condition in "${@:2}"; do
+		"replay_$condition" "$name" >"$work/results.json" || return
+		runs_of "$work/results.json" >"$work/again" || return
+		equal=$(grep -cxFf "$work/first" "$work/again") || true
+		echo "    $name, $condition: $equal of $seeds replays are equal"
+		if [ "$equal" != "$seeds" ]; then
+			diff "$work/first" "$work/again" | sed -n '1,20p' || true
+			failed=1
+		fi
+	done
 	return "$failed"
 }
 
@@ -80,8 +85,7 @@ replay_folder() { (cd "$work/folder" && campaign "$1" . out "$seeds"); }
 replay_user() (
 	before=(setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups
 		env -u GOCACHE -u GOMODCACHE -u GOPATH -u GOENV -u XDG_CACHE_HOME -u XDG_CONFIG_HOME -u TMPDIR HOME="$work/user" GOPROXY="$(go env GOPROXY)")
-	cd "$work/user"
-	campaign "$1" . out "$seeds"
+	cd "$work/user" && campaign "$1" . out "$seeds"
 )
 
 # The busy threads are nice, so they interrupt the runs and take only a fifth of the time.

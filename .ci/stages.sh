@@ -112,6 +112,24 @@ skip() { echo "SKIPPED $1: $2" | tee -a "$work/skipped"; }
 # has_skipped tells whether the current stage has skipped a check. $skips is the number of those before it.
 has_skipped() { [ "$(wc -l <"$work/skipped")" != "$skips" ]; }
 
+# unless_passed PART COMMAND... runs a part of a long stage. If the script remembers passes, it remembers this part too.
+# The shell ignores set -e in COMMAND, so a function must return each failure itself.
+unless_passed() {
+	local passed=${passes:+$passes/${1//\//:}}
+	[ ! -e "$passed" ] || return 0
+	"${@:2}" || return 1
+	# If the stage has skipped a check, that check may belong to this part.
+	if [ -n "$passed" ] && ! has_skipped && is_checked_commit; then touch "$passed"; fi
+}
+
+# on_each_core NAME FUNCTION [ARGUMENT...] reads the parts of a stage from its input, and calls the function with each as its last argument.
+# It makes one call at a time on each core, also after one has failed. The script remembers a pass as NAME-PART.
+on_each_core() {
+	local definitions
+	definitions=$(declare -p test_limit work passes checked_commit skips && declare -f "$2" unless_passed is_checked_commit has_skipped)
+	xargs -I {} -P "$(getconf _NPROCESSORS_ONLN)" "$BASH" -c "$definitions"'; unless_passed "$@"' bash "$1-{}" "${@:2}" {}
+}
+
 # in_modules COMMAND... runs a command in each folder of $modules, also after it has failed in one.
 in_modules() {
 	local module code=0
@@ -133,27 +151,22 @@ full_tests() { as_full go test -count=1 -vet=off -timeout="$test_limit" "$@"; }
 
 # in_processes PACKAGE [TEST] runs each test of a package, except TEST, in a process of its own, one on each core. It is for tests that
 # change the folder of their process, or that take long. All use one binary, so they share the programs that it keeps in the user's cache.
-# If the script remembers passes, it also remembers each test.
 in_processes() {
-	local binary=$work/${1##*/}.test names definitions
+	local binary=$work/${1##*/}.test names
 	go test -c -vet=off -o "$binary" "$1"
 	cd "$1"
 	names=$("$binary" -test.list '^(Test|Example|Fuzz)' | grep . | grep -vxF "${2:-}")
-	definitions=$(declare -p binary test_limit work passes checked_commit skips && declare -f test_in_process is_checked_commit has_skipped)
-	xargs -n 1 -P "$(getconf _NPROCESSORS_ONLN)" "$BASH" -c "$definitions"'; test_in_process "$0"' <<<"$names"
+	on_each_core "${binary##*/}" test_in_process "$binary" <<<"$names"
 	echo "    $(wc -w <<<"$names") tests of $1"
 }
 
 test_in_process() {
-	local output passed=${passes:+$passes/${binary##*/}-$1}
-	[ ! -e "$passed" ] || return 0
-	if ! output=$("$binary" -test.paniconexit0 -test.timeout="$test_limit" -test.run="^$1\$" 2>&1); then
-		printf 'FAIL %s\n%s\n' "$1" "$output"
+	local binary=$1 name=$2 output
+	if ! output=$("$binary" -test.paniconexit0 -test.timeout="$test_limit" -test.run="^$name\$" 2>&1); then
+		printf 'FAIL %s\n%s\n' "$name" "$output"
 		return 1
 	fi
-	[ "$SECONDS" -lt 30 ] || echo "    $1 took ${SECONDS}s"
-	# After a skipped check, the test may have skipped itself.
-	if [ -n "$passed" ] && ! has_skipped && is_checked_commit; then touch "$passed"; fi
+	[ "$SECONDS" -lt 30 ] || echo "    $name took ${SECONDS}s"
 }
 
 # has_browser fails, and notes a skipped check, if the tests cannot open pages. With CI=true, it first tries to install Chromium.
