@@ -72,6 +72,23 @@ func TestExit(t *testing.T) {
 	os.Exit(1)
 }
 
+func TestLosesLog(t *testing.T) {
+	t.Parallel()
+	time.AfterFunc(2*time.Second, func() { panic("the log is lost") })
+	time.Sleep(3 * time.Second)
+}
+
+func TestNeedsStore(t *testing.T) {
+	t.Parallel()
+	time.AfterFunc(2*time.Second, func() { store["d"] = 1 })
+	time.Sleep(3 * time.Second)
+}
+
+func TestBystander(t *testing.T) {
+	t.Parallel()
+	time.Sleep(10 * time.Second)
+}
+
 func TestTable(t *testing.T) {
 	t.Run("a//b+c", func(*testing.T) {
 		for {
@@ -90,6 +107,8 @@ func TestRestartsInventAndHideNoFailure(t *testing.T) {
 	simrun(t, cli.ExitPass, "test "+flags+"Setup|Crash|Reads|Writes", "3 passed")
 	simrun(t, cli.ExitPass, "test -count 5 "+flags+"Steps|Worker", "3 passed")
 	simrun(t, cli.ExitPass, "test "+flags+"Steps|Exit", "3 passed")
+	simrun(t, cli.ExitViolation, "test -count 10 "+flags+"Setup|Exit|LosesLog|Bystander", "the log is lost", "10 of 10 seeds fail")
+	simrun(t, cli.ExitPass, "test -count 10 "+flags+"Setup|Exit|NeedsStore|Bystander", "3 passed")
 	simrun(t, cli.ExitViolation, "test "+flags+"Setup|Crash|Victim", "not empty")
 	simrun(t, cli.ExitViolation, "test "+flags+"Setup|Crash|Writes|Unrelated", "a stale key")
 	simrun(t, cli.ExitPass, "test "+flags+"Setup|Timer|Writes")

@@ -7,6 +7,7 @@ package gotest
 //   - A repetition leaves them out again, and has other random numbers. It tells a missing setup from a flaky test.
 //
 // The run drops a failure only if its test ends without it in the control, and each of several repetitions has it again.
+// The panic of a goroutine, an exit or a data race can come from any test that has begun. So the control must have all of those.
 
 import (
 	"maps"
@@ -63,6 +64,8 @@ type doubt struct {
 	start           int // its number in the agenda
 	times, timesNow int // in that start, and in the current repetition; one row of a table may be flaky
 	repeated        int // the repetitions that have had it
+
+	otherTests []string // that may have caused it, besides violation.Test
 }
 
 func (d *doubt) isInvented() bool { return d.repeated == repetitionsToDrop }
@@ -154,6 +157,11 @@ func (r *restarts) note(j *judge, e ending) {
 		r.noteRecheck(j, slices.Clone(e.culprits))
 		return
 	}
+	for _, d := range r.doubts {
+		if d.start == j.world.agenda.starts {
+			d.otherTests = otherCauses(d.violation, j, e)
+		}
+	}
 	if r.skip == "" || e.refusal != "" {
 		maps.Copy(r.leftOut, setOf(e.culprits))
 	}
@@ -162,6 +170,19 @@ func (r *restarts) note(j *judge, e ending) {
 			r.settled[result.Test] = true
 		}
 	}
+}
+
+// otherCauses returns the tests of a start that may have caused one of its failures, besides the test that the failure names.
+func otherCauses(v checker.Violation, j *judge, e ending) []string {
+	isOfItsTest := v.Test != "" && (v.Rule == ruleFailed || slices.Contains(e.culprits, v.Test))
+	if isOfItsTest {
+		return nil
+	}
+	begun := slices.Clone(j.open)
+	for _, result := range j.results {
+		begun = append(begun, result.Test)
+	}
+	return slices.DeleteFunc(begun, func(test string) bool { return test == v.Test })
 }
 
 // noteRecheck suspects the tests that fail in the first recheck, and have passed only without the earlier ones.
@@ -211,7 +232,8 @@ func (r *restarts) plan(j *judge, e ending, given string) (skip, announcement st
 		test := d.violation.Test
 		action := r.results[test].Action
 		hasEnded := test == "" || action == "pass" || action == "fail" || r.leftOut[test] && r.changed[topLevel(test)]
-		d.isReal = d.isReal || !hasEnded
+		lacksCause := slices.ContainsFunc(d.otherTests, func(other string) bool { return r.leftOut[other] })
+		d.isReal = d.isReal || !hasEnded || lacksCause
 		if d.isOpen() && d.skip == r.skip {
 			d.endRepetition()
 		}
@@ -231,8 +253,11 @@ func (r *restarts) leaveOutCulprits(j *judge, e ending) bool {
 	blamed := slices.DeleteFunc(slices.Clone(running), func(test string) bool {
 		return !culprits[test] || slices.ContainsFunc(r.doubts, func(d *doubt) bool { return d.violation.Test == test })
 	})
+	unneeded := slices.DeleteFunc(slices.Clone(blamed), func(test string) bool {
+		return slices.ContainsFunc(r.doubts, func(d *doubt) bool { return slices.Contains(d.otherTests, test) })
+	})
 	before := len(r.leftOut)
-	for _, tests := range [...][]string{e.culprits, blamed, running} {
+	for _, tests := range [...][]string{e.culprits, unneeded, blamed, running} {
 		if len(tests) > 0 {
 			maps.Copy(r.leftOut, setOf(tests))
 			break
