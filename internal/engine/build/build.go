@@ -243,7 +243,11 @@ func (b *builder) overlay(files map[string]string) (string, error) {
 	for name, text := range changed {
 		files[filepath.Join(b.root, "src", name)] = text
 	}
-	dir, err := folder("overlay", files)
+	root, err := cacheFolder()
+	if err != nil {
+		return "", err
+	}
+	dir, err := folder("overlay", root, files) // overlay.json has whole paths, so a cache that was moved needs a new one
 	if err != nil {
 		return "", err
 	}

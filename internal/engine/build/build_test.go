@@ -91,6 +91,19 @@ func TestBinaryDependsOnNoFolder(t *testing.T) {
 	}
 }
 
+// A CI job may restore its cache in another folder.
+func TestMovedCache(t *testing.T) {
+	ownCache(t)
+	source := Source{Dir: folderWith(t, hello)}
+	first := mustBuild(t, source)
+	moved := filepath.Join(t.TempDir(), "cache")
+	check(t, os.Rename(os.Getenv("XDG_CACHE_HOME"), moved))
+	t.Setenv("XDG_CACHE_HOME", moved)
+	if again := mustBuild(t, source); again.Hash != first.Hash || outputOf(t, again) != "hello\n" {
+		t.Errorf("got %v and, after the move, %v", first, again)
+	}
+}
+
 func TestPackageAtAVersion(t *testing.T) {
 	ownCache(t)
 	serveModules(t, map[string]map[string]string{"example.test/hello@v1.0.0": {"go.mod": hello["go.mod"], "main.go": hello["main.go"]}})
