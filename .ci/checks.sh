@@ -128,16 +128,28 @@ stage_arm64() {
 		return
 	fi
 	GOARCH=arm64 CGO_ENABLED=0 go test -c -o "$work/arm64/bin/" ./internal/command ./internal/engine/{native,build,linux/files,linux/sockets,linux/system}
-	RAFTSIM_ARM64_SECONDS=${RAFTSIM_ARM64_SECONDS:-10800} .ci/arm64 "$work/arm64" '
-		export RAFTSIM_FULL=1 RAFTSIM_SKIPPED=$TMPDIR/skipped
-		touch $RAFTSIM_SKIPPED
-		cd internal/engine/native
-		TMPDIR=/tmp native.test -test.run TestSameAsTheRealKernel
-		native.test -test.timeout 90m -test.skip "TestSameAsTheRealKernel"
-		(cd ../build && build.test -test.timeout 90m -test.skip TestBinaryDependsOnNoFolder)
-		cd ../../command
-		command.test -test.timeout 90m -test.run "^Test(TestsStartPrograms|Cover|NativeTests|RacesOfTests|RaceAndDeadlockOfAServer)$"
-		for name in files system sockets; do (cd ../engine/linux/$name && TMPDIR=/tmp $name.test); done'
+	local package failed=0
+	for package in engine/native command engine/linux/{files,system,sockets} engine/build; do
+		unless_passed "arm64-$package" test_on_arm64 "$package" || failed=1
+	done
+	return "$failed"
+}
+
+# test_on_arm64 PACKAGE boots the emulator for one package below internal.
+test_on_arm64() {
+	local tests="${1##*/}.test -test.timeout $test_limit" script
+	case $1 in
+	engine/native) script="TMPDIR=/tmp $tests -test.run TestSameAsTheRealKernel; $tests -test.skip TestSameAsTheRealKernel" ;;
+	engine/build) script="$tests -test.skip TestBinaryDependsOnNoFolder" ;;
+	command) script="$tests -test.run '^Test(TestsStartPrograms|Cover|NativeTests|RacesOfTests|RaceAndDeadlockOfAServer)\$'" ;;
+	*) script="TMPDIR=/tmp $tests" ;;
+	esac
+	echo "    internal/$1"
+	RAFTSIM_ARM64_SECONDS=${RAFTSIM_ARM64_SECONDS:-10800} .ci/arm64 "$work/arm64" "
+		export RAFTSIM_FULL=1 RAFTSIM_SKIPPED=\$TMPDIR/skipped
+		touch \$RAFTSIM_SKIPPED
+		cd internal/$1
+		$script" || return
 	cat "$work/arm64/tmp/skipped" >>"$work/skipped"
 }
 

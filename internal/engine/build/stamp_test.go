@@ -160,7 +160,7 @@ func TestStampSeesTheToolchainAndTheModuleCache(t *testing.T) {
 		"cd $GOMODCACHE/example.test/lib@v1.0.0; chmod u+w . lib.go; cp -p lib.go old; sed s/1/2/ old >lib.go; touch -r old lib.go")
 	s.wantOutput("2")
 	root := t.TempDir()
-	s.shell(fmt.Sprintf("cp -rs --no-preserve=mode %q/. %q", goEnv(t, "GOROOT"), root))
+	s.shell(fmt.Sprintf("cp -rs %q/. %q; find %[2]q -type d -exec chmod u+w {} +", goEnv(t, "GOROOT"), root))
 	t.Setenv("GOROOT", root)
 	s.wantBuild("another GOROOT")
 	for _, file := range []string{"$GOROOT/src/embed/embed.go", "$(go env GOTOOLDIR)/link"} {
