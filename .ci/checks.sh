@@ -137,7 +137,7 @@ stage_arm64() {
 
 # test_on_arm64 PACKAGE boots the emulator for one package below internal.
 test_on_arm64() {
-	local tests="${1##*/}.test -test.timeout $test_limit" script
+	local tests="${1##*/}.test -test.timeout 90m" script
 	case $1 in
 	engine/native) script="TMPDIR=/tmp $tests -test.run TestSameAsTheRealKernel; $tests -test.skip TestSameAsTheRealKernel" ;;
 	engine/build) script="$tests -test.skip TestBinaryDependsOnNoFolder" ;;
