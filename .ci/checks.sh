@@ -128,19 +128,21 @@ stage_arm64() {
 		return
 	fi
 	GOARCH=arm64 CGO_ENABLED=0 go test -c -o "$work/arm64/bin/" ./internal/command ./internal/engine/{native,build,linux/files,linux/sockets,linux/system}
-	local package failed=0
-	for package in engine/native command engine/linux/{files,system,sockets} engine/build; do
-		unless_passed "arm64-$package" test_on_arm64 "$package" || failed=1
+	local part failed=0
+	for part in engine/build engine/build:stamps engine/native engine/linux/{files,system,sockets} command; do
+		unless_passed "arm64-$part" test_on_arm64 "$part" || failed=1
 	done
 	return "$failed"
 }
 
-# test_on_arm64 PACKAGE boots the emulator for one package below internal.
+# test_on_arm64 PACKAGE[:GROUP] boots the emulator for one package below internal, or for a group of its tests.
 test_on_arm64() {
-	local tests="${1##*/}.test -test.timeout 90m" script
+	local package=${1%:*}
+	local tests="${package##*/}.test -test.timeout 90m" script
 	case $1 in
 	engine/native) script="TMPDIR=/tmp $tests -test.run TestSameAsTheRealKernel; $tests -test.skip TestSameAsTheRealKernel" ;;
-	engine/build) script="$tests -test.skip TestBinaryDependsOnNoFolder" ;;
+	engine/build) script="$tests -test.skip '^TestBinaryDependsOnNoFolder|^TestStamp'" ;;
+	engine/build:stamps) script="$tests -test.run ^TestStamp" ;;
 	command) script="$tests -test.run '^Test(TestsStartPrograms|Cover|NativeTests|RacesOfTests|RaceAndDeadlockOfAServer)\$'" ;;
 	*) script="TMPDIR=/tmp $tests" ;;
 	esac
@@ -148,7 +150,7 @@ test_on_arm64() {
 	RAFTSIM_ARM64_SECONDS=${RAFTSIM_ARM64_SECONDS:-10800} .ci/arm64 "$work/arm64" "
 		export RAFTSIM_FULL=1 RAFTSIM_SKIPPED=\$TMPDIR/skipped
 		touch \$RAFTSIM_SKIPPED
-		cd internal/$1
+		cd internal/$package
 		$script" || return
 	cat "$work/arm64/tmp/skipped" >>"$work/skipped"
 }
