@@ -84,6 +84,19 @@ func TestNeedsStore(t *testing.T) {
 	time.Sleep(3 * time.Second)
 }
 
+func TestLatePanic(t *testing.T) {
+	t.Parallel()
+	time.Sleep(5 * time.Second)
+	panic("known")
+}
+
+func TestQuitsLate(t *testing.T) {
+	t.Parallel()
+	time.Sleep(5 * time.Second)
+	println("known")
+	os.Exit(1)
+}
+
 func TestBystander(t *testing.T) {
 	t.Parallel()
 	time.Sleep(10 * time.Second)
@@ -109,6 +122,9 @@ func TestRestartsInventAndHideNoFailure(t *testing.T) {
 	simrun(t, cli.ExitPass, "test "+flags+"Steps|Exit", "3 passed")
 	simrun(t, cli.ExitViolation, "test -count 10 "+flags+"Setup|Exit|LosesLog|Bystander", "the log is lost", "10 of 10 seeds fail")
 	simrun(t, cli.ExitPass, "test -count 10 "+flags+"Setup|Exit|NeedsStore|Bystander", "3 passed")
+	simrun(t, cli.ExitPass, "test -count 10 "+flags+"Setup|Crash|NeedsStore|LatePanic", "2 passed")
+	simrun(t, cli.ExitViolation, "test -count 10 "+flags+"Setup|Crash|LosesLog|LatePanic", "the log is lost", "10 of 10 seeds fail")
+	simrun(t, cli.ExitViolation, "test "+flags+"Setup|Crash|NeedsStore|QuitsLate|Bystander", "without tests that it may need")
 	simrun(t, cli.ExitViolation, "test "+flags+"Setup|Crash|Victim", "not empty")
 	simrun(t, cli.ExitViolation, "test "+flags+"Setup|Crash|Writes|Unrelated", "a stale key")
 	simrun(t, cli.ExitPass, "test "+flags+"Setup|Timer|Writes")

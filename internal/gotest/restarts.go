@@ -7,7 +7,8 @@ package gotest
 //   - A repetition leaves them out again, and has other random numbers. It tells a missing setup from a flaky test.
 //
 // The run drops a failure only if its test ends without it in the control, and each of several repetitions has it again.
-// The panic of a goroutine, an exit or a data race can come from any test that has begun. So the control must have all of those.
+// The panic of a goroutine, an exit or a data race can come from any test that has begun. So each of those must come to
+// its end in a control. If no control can tell, the run keeps the failure, and says that a restart may have caused it.
 
 import (
 	"maps"
@@ -60,12 +61,13 @@ type restarts struct {
 type doubt struct {
 	violation       checker.Violation
 	skip            string
-	isReal          bool
-	start           int // its number in the agenda
-	times, timesNow int // in that start, and in the current repetition; one row of a table may be flaky
-	repeated        int // the repetitions that have had it
+	isReal          bool // the run keeps it
+	isConfirmed     bool // a control has had it, or a repetition has not
+	start           int  // its number in the agenda
+	times, timesNow int  // in that start, and in the current repetition; one row of a table may be flaky
+	repeated        int  // the repetitions that have had it
 
-	otherTests []string // that may have caused it, besides violation.Test
+	otherTests []string // that may have caused it, besides violation.Test; without those that have ended a control themselves
 }
 
 func (d *doubt) isInvented() bool { return d.repeated == repetitionsToDrop }
@@ -74,7 +76,7 @@ func (d *doubt) isOpen() bool     { return !d.isReal && !d.isInvented() }
 // endRepetition takes one that has left out the tests of d.skip.
 func (d *doubt) endRepetition() {
 	if d.timesNow < d.times {
-		d.isReal = true
+		d.isReal, d.isConfirmed = true, true
 	} else {
 		d.repeated++
 	}
@@ -93,6 +95,7 @@ func (r *restarts) admits(j *judge, v checker.Violation, earlier []checker.Viola
 		isSame := d.violation.Identity() == v.Identity()
 		mayBeSame := v.Rule == d.violation.Rule && (v.Rule == ruleExited || v.Rule == ruleStuck && d.violation.Test == "")
 		d.isReal = d.isReal || r.phase == phaseControl && (isSame || mayBeSame) // an exit is named after any test that runs
+		d.isConfirmed = d.isConfirmed || r.phase == phaseControl && isSame
 		if isSame && d.start == start {
 			d.times += times
 		} else if isSame && r.phase == phaseRepetition && d.skip == r.skip {
@@ -218,6 +221,9 @@ func (r *restarts) plan(j *judge, e ending, given string) (skip, announcement st
 		r.phase, r.skip = phaseControl, ""
 		return patternOf(r.leftOut, given), againAsControl
 	case r.phase == phaseControl && !e.whole:
+		for _, d := range r.doubts {
+			d.otherTests = slices.DeleteFunc(d.otherTests, func(test string) bool { return slices.Contains(e.culprits, test) })
+		}
 		if !r.leaveOutCulprits(j, e) {
 			return "", ""
 		}
@@ -271,6 +277,9 @@ func (r *restarts) correct(a *agenda, all []checker.Violation) []checker.Violati
 	for _, d := range r.doubts {
 		if d.isInvented() {
 			r.changed[topLevel(d.violation.Test)] = true
+			for _, test := range d.otherTests { // the agenda may have blamed one of them
+				r.changed[topLevel(test)] = true
+			}
 			all = slices.DeleteFunc(all, func(v checker.Violation) bool {
 				return strings.TrimSuffix(v.Identity(), withOtherNumbers) == d.violation.Identity()
 			})
@@ -286,8 +295,11 @@ func (r *restarts) correct(a *agenda, all []checker.Violation) []checker.Violati
 		if test := v.Test; r.changed[topLevel(test)] {
 			a.fail(test)
 		}
+		isUnconfirmed := slices.ContainsFunc(r.doubts, func(d *doubt) bool { return !d.isConfirmed && d.violation.Identity() == v.Identity() })
 		if slices.Contains(r.besideCulprits, v.Identity()) {
 			all[i].Detail += " (after a restart without a subtest that it may need)"
+		} else if isUnconfirmed {
+			all[i].Detail += " (after a restart without tests that it may need)"
 		}
 	}
 	return all
