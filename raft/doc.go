@@ -135,7 +135,8 @@
 // Appends can overtake each other. A follower keeps the first append that arrives too early, and
 // answers it together with the missing one. It takes the missing one for lost, and says so, after
 // an eighth of the heartbeat interval, when a second append shows the same gap, or when the leader
-// asks with an empty append.
+// asks with an empty append. If most appends arrive too early, the follower keeps a whole window of
+// them for the rest of the term, and a second append behind a gap causes no refusal.
 //
 // # Snapshots
 //

@@ -6,8 +6,8 @@ package raft
 // the missing one arrives.
 //
 // The follower assumes that the missing append is lost, and tells the leader, in three cases: it
-// has not arrived within an eighth of the heartbeat interval, a second append shows the same gap,
-// or the leader asks with an append without entries.
+// has not arrived within an eighth of the heartbeat interval, a second append shows the same gap
+// and reorderBuffer does not take it, or the leader asks with an append without entries.
 type overtaking struct {
 	// Term is 0 if there is no append. Entries and their data are copies.
 	message Message
@@ -29,9 +29,10 @@ func (r *Raft) keepOvertaking(m *Message) bool {
 	if len(m.Entries) == 0 || m.Index <= r.log.lastIndex() || r.agreed != (agreed{r.term, m.Epoch}) {
 		return false
 	}
+	isBuffered := r.bufferEarly(m)
 	if k.message.Term == r.term {
 		// A copy of the kept append shows no new gap.
-		return m.Index == k.message.Index && m.Round == k.message.Round
+		return isBuffered || m.Index == k.message.Index && m.Round == k.message.Round
 	}
 	k.entries = append(k.entries[:0], m.Entries...)
 	k.data = k.data[:0]

@@ -53,6 +53,7 @@ type Raft struct {
 	agreed        agreed
 	answered      uint64 // the last entry that an answer to a leader may have covered (answerInPart)
 	overtaking    overtaking
+	reorder       reorderBuffer
 
 	messages  []Message // for the next Ready.Messages
 	dependent []Message // for the next Ready.Dependent

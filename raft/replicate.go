@@ -157,6 +157,7 @@ func (r *Raft) handleAppend(m *Message) {
 	if r.agreed.term != r.term || r.agreed.epoch < m.Epoch { // a late append of a former membership changes nothing
 		r.agreed = agreed{r.term, m.Epoch}
 	}
+	m, last = r.acceptBuffered(m, last)
 	if next := r.overtook(m.Epoch); next != nil {
 		if end, ok := r.accept(next); ok && end >= last {
 			last, m = end, next

@@ -110,6 +110,17 @@ func TestAnswersToEarlierMessagesAreNeeded(t *testing.T) {
 	h.breaks(t, answersTwice.newCore, "BOUND/messages-without-need")
 }
 
+// n3 catches up with one entry in each append, and the network reorders most of them. The messages must not multiply.
+func TestCatchUpWithReorderedAppends(t *testing.T) {
+	for _, window := range []int{8, 32, 256} {
+		hardCase{
+			set: fmt.Sprintf("cluster.max_inflight=%d cluster.max_entries_per_message=1 workload.pause=20ms run.window=9s "+
+				"network.fifo=false network.late=9/10 network.late_shape=exponential network.late_mean=1ms", window),
+			lines: []string{"crash-at n3 #0 = at 0s for 5s"}, noisy: true,
+		}.passes(t, checker.ExemptDoubledMessages, false)
+	}
+}
+
 // The operator adds n4 before it makes n3 a learner. In the other order, n1 and the lost n2 would be the only voters.
 func TestOperatorKeepsAMajorityOfSoundDisks(t *testing.T) {
 	hardCase{
