@@ -443,6 +443,7 @@ func scaleDownResetsConsumer(c *cluster) bool {
 	c.publish(10)
 	consumer := must(s.CreateConsumer(context.Background(), jetstream.ConsumerConfig{Durable: "C"}))
 	take(consumer)
+	time.Sleep(500 * time.Millisecond) // the consumer's file must be ahead of the store, and a server writes it only every 100 ms
 	config := s.CachedInfo().Config
 	config.Replicas = 1
 	go c.js.UpdateStream(context.Background(), config)
@@ -451,7 +452,8 @@ func scaleDownResetsConsumer(c *cluster) bool {
 	c.start(0, 1, 2)
 	c.messages()
 	again := unacknowledged(consumer)
-	need(again > 0 && c.logged(0, "past last stream sequence"), "the kill has missed the scaling")
+	movedBack := slices.ContainsFunc(c.running(), func(i int) bool { return c.logged(i, "past last stream sequence") })
+	need(again > 0 && movedBack, "the kill has missed the scaling")
 	fmt.Println("confirmed acknowledgements: 10, and unacknowledged messages after a kill:", again)
 	return true
 }
