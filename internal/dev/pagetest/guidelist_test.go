@@ -34,9 +34,9 @@ var guides = map[string]guide{
 	"ci/continuous-integration.md": {
 		leftOut: map[string]string{"simrun.sh watch": "it needs a running night and S3, which .ci/nightly slurm has"},
 		prepare: repository + commit,
-		replace: []string{"30m", "2s"},
+		replace: []string{"random --time 30m", "621805937287- --time 2s", "$(git rev-parse HEAD)", "156f758806dd20ffb713ed887a6d4a82e0839415"},
 		before: map[string]string{
-			"simrun merge": "simrun campaign --store shard-2 --night 42 --shard 2/2 --seeds random --time 2s",
+			"simrun merge": "simrun campaign --store shard-2 --night 42 --shard 2/2 --seeds 621805937287- --time 2s",
 			"go test":      "cd docs/counter",
 		},
 	},
