@@ -9,7 +9,7 @@ import (
 // all of them. Up to there, a refusal repairs a loss sooner, and the leader repeats little.
 const keepAfter = 16
 
-// reorderBuffer has the entries behind a gap in the log, if most appends arrive too early. After each refusal,
+// reorderBuffer has the entries behind a gap in the log, once many appends were too early. After each refusal,
 // a leader sends its whole window again. If the network reorders that window too, it causes more refusals, and
 // the messages multiply. So such a follower keeps the entries, and refuses only when the wait of overtaking ends.
 //

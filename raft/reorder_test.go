@@ -37,6 +37,16 @@ func TestReorderBufferClosesGaps(t *testing.T) {
 	}
 }
 
+// Entry 100 has waited since before the buffer took its first entry.
+func TestReorderBufferFollowsTheKeptAppend(t *testing.T) {
+	c := bufferingFollower(t, testConfig())
+	c.tell(appendOf(101))
+	for index := uint64(2); index < 99; index++ {
+		c.tell(appendOf(index))
+	}
+	expect(t, "all three", c.tell(appendOf(99)), "n1>n2 app-resp t1 upto 101 round 1")
+}
+
 func TestReorderBufferEndsWithItsTerm(t *testing.T) {
 	c := bufferingFollower(t, testConfig())
 	expect(t, "no refusal", c.tell(appendOf(3)))

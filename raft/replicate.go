@@ -160,7 +160,7 @@ func (r *Raft) handleAppend(m *Message) {
 	m, last = r.acceptBuffered(m, last)
 	if next := r.overtook(m.Epoch); next != nil {
 		if end, ok := r.accept(next); ok && end >= last {
-			last, m = end, next
+			m, last = r.acceptBuffered(next, end)
 		}
 	}
 	if !m.Quiet {
