@@ -21,6 +21,8 @@ type home struct {
 	// opener has answered a request for a session after the client went on with another operation.
 	// That may be the last answer, so the next operation may begin there too.
 	opener sim.ProcID
+	// opening is the number of the request for a session that has no answer yet, or 0. A client ignores all other answers with a session.
+	opening uint64
 }
 
 func newHome(cfg *client.Config) home {
@@ -31,6 +33,9 @@ func newHome(cfg *client.Config) home {
 func (h *home) asks(server sim.ProcID, r *client.Request) {
 	if !h.judged || r.Kind == client.KindWho || r.Kind == client.KindRead && (r.Read == client.ReadFollower || r.Read.Own()) {
 		return
+	}
+	if r.Kind == client.KindOpen {
+		h.opening = r.Seq
 	}
 	if r.Attempt == 1 && h.at != 0 {
 		if server == h.at {
@@ -54,10 +59,11 @@ func (h *home) listed(knows func(server uint64) bool) {
 
 // hears records a reply.
 func (h *home) hears(from sim.ProcID, r *client.Reply) {
+	if r.Status == client.ReplyOK && r.Session != 0 && r.Seq == h.opening {
+		h.opener, h.opening = from, 0
+	}
 	if h.judged && r.Status == client.ReplyOK && r.Seq == h.asked && from == h.begun {
 		h.at, h.asked, h.opener = from, 0, 0
-	} else if r.Status == client.ReplyOK && r.Session != 0 {
-		h.opener = from
 	}
 }
 

@@ -39,6 +39,8 @@ func TestStickyClientsAreJudged(t *testing.T) {
 		{"an old answer", sticky, func(h *home) { ask(h, 1, 2, 1); answer(h, 1, 1); ask(h, 3, 3, 1) }, 0, false},
 		{"it follows a late session", sticky, func(h *home) { ask(h, 1, 2, 1); answer(h, 1, 2); open(h, 2); ask(h, 2, 3, 1) }, 0, false},
 		{"it goes after a late session", sticky, func(h *home) { ask(h, 1, 2, 1); answer(h, 1, 2); open(h, 2); ask(h, 3, 3, 1) }, 0, true},
+		{"it ignores a second session", sticky, func(h *home) { ask(h, 1, 2, 1); answer(h, 1, 2); open(h, 2); open(h, 3); ask(h, 2, 3, 1) }, 0, false},
+		{"it follows a second session", sticky, func(h *home) { ask(h, 1, 2, 1); answer(h, 1, 2); open(h, 2); open(h, 3); ask(h, 3, 3, 1) }, 0, true},
 		{"it follows an earlier session", sticky, func(h *home) { ask(h, 1, 2, 1); open(h, 2); answer(h, 1, 2); ask(h, 2, 3, 1) }, 0, true},
 		{"its server has left the members", sticky, func(h *home) {
 			ask(h, 1, 1, 1)
@@ -56,6 +58,7 @@ func TestStickyClientsAreJudged(t *testing.T) {
 		{"it takes turns", client.Config{Sticky: true, Ways: true}, func(h *home) { ask(h, 1, 1, 1); answer(h, 1, 1); ask(h, 2, 2, 1) }, 0, false},
 	} {
 		h := newHome(&tc.cfg)
+		h.asks(2, &client.Request{Kind: client.KindOpen, Client: 1, Seq: 1, Attempt: 1})
 		tc.do(&h)
 		if h.stays != tc.stays || (h.strayed != nil) != tc.strayed {
 			t.Errorf("%s: it stayed %d times, strayed: %v", tc.name, h.stays, h.strayed)

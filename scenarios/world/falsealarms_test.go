@@ -72,6 +72,7 @@ func TestFalseAlarmsOfCampaigns(t *testing.T) {
 		set      string
 	}{
 		{"mixed", 153, "cluster.nodes=2"},
+		{"mixed", 701, "cluster.max_entries_per_message=1; network.lost=1/20; workload.clients=20"},
 		{"partitions", 27, "cluster.async_apply=false; cluster.apply_cost=5ms; cluster.apply_batch=64"},
 		{"crashes", 52, "cluster.async_apply=true; cluster.apply_cost=10ms; cluster.apply_batch=40"},
 		{"damage", 659, "faults.members=6 x 1"},
