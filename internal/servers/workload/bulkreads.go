@@ -333,11 +333,27 @@ func (ch *bulkCheck) judgeSuspects(all map[int]*suspect, j *verdict) {
 			ch.bulkHistory = append(ch.bulkHistory, o)
 		}
 	}
+	history = slices.Concat(ch.inParts().history, history)
+	if showsFailedWrite(history) {
+		history = append(history, ch.failedDeletes(all)...)
+	}
 	var own verdict
-	ch.keyCheckWith(slices.Concat(ch.inParts().history, history)).judgeKeys(&wrong, &own)
+	ch.keyCheckWith(history).judgeKeys(&wrong, &own)
 	j.Violations = append(j.Violations, own.Violations...)
 	if len(own.Violations) == 0 {
 		j.Inconclusive++
 		j.Undecided = "the checker cannot decide about the bulk writes of " + wrong.Refused[0].Key
 	}
+}
+
+// failedDeletes returns the deletes of some keys that had no effect, as their clients say.
+func (ch *bulkCheck) failedDeletes(keys map[int]*suspect) (all []*operation) {
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		for _, o := range ch.keys.all[key].dropped {
+			if ch.plan.verbs[o.verb].does == deletes {
+				all = append(all, ch.whole(key, o))
+			}
+		}
+	}
+	return all
 }

@@ -29,6 +29,7 @@ func TestEachHarmOfAKeyHasItsMark(t *testing.T) {
 		old      = "get saw an old value"
 		invented = " saw a value that no client wrote to its key"
 	)
+	const failedPut = "c1 put k1 failed; c2 get k1 c1-1; "
 	const unanswered = "c1 put k0 ok; c1 get k0 c1-1; c2 put k0 unknown; c1 get k0 c2-1; "
 	sixTimes := func(line string) string { return strings.Repeat(line+"; ", readsOfALoss) }
 	for _, c := range []struct{ model, reads, script, marks string }{
@@ -52,6 +53,10 @@ func TestEachHarmOfAKeyHasItsMark(t *testing.T) {
 		{"kv", "", "c1 put k0 ok; c1 put k1 ok; c2 get@n2 k1 c1-2; " + sixTimes("c2 GET@n2 k0 nothing") + "c3 GET k0 c1-1", "one server lacks a write"},
 		{"kv", "", "c1 put k0 ok; c1 put k1 ok; " + sixTimes("c2 GET@n2 k0 nothing") + "c3 GET k0 c1-1", old},
 		{"kv", "", oldRead + "c1 delete k0 failed; c2 get k0 nothing; c1 put k0 ok", "get saw a delete that had no effect; " + old},
+		{"kv", "", "c1 put k0 ok; c1 delete k0 failed; power; " + last, "a write was lost after a power loss"},
+		{"kv", "", failedPut + "c1 put k0 ok; c1 delete k0 failed; power; " + last, "get; get saw a delete that had no effect"},
+		{"kv", "", failedPut + "c1 put k0 ok; power; " + last, "a write was lost after a power loss; get"},
+		{"kv", "", failedPut + "c1 put k0 ok; c1 delete k0 failed; c2 get k0 c1-2; power; " + last, "a write was lost after a power loss; get"},
 		// The old read makes the next answers contradict it, although they are right.
 		{"kv", "", "c1 put k0; c2 put k0 ok; c1 ok; c3 get k0 c2-1; c1 GET k0 c1-1; c1 cas k0 ok", old},
 

@@ -31,7 +31,7 @@ func (k *keyHistory) missOf(o *operation) harm {
 		return h
 	} else if loss, isLost := k.lost[write.Value]; isLost {
 		return loss
-	} else if o.seen == "" && w.restartBetween(write, o) == noRestart && k.hasFailedDelete(write, o) {
+	} else if o.seen == "" && k.blamesFailedDelete(write, o) {
 		h.kind = droppedDelete
 		return h
 	}
@@ -49,6 +49,26 @@ func (k *keyHistory) missOf(o *operation) harm {
 		return h
 	}
 	return k.lossBefore(first)
+}
+
+// blamesFailedDelete reports whether a delete without effect is the best reason why a read finds no value after a write.
+// After a restart, a loss is a better one, unless the run has shown that failed writes take effect.
+func (k *keyHistory) blamesFailedDelete(write, read *operation) bool {
+	if k.run.restartBetween(write, read) == noRestart {
+		return k.hasFailedDelete(write, read)
+	}
+	return k.hasFailedDelete(k.lastSighting(write, read), read) && showsFailedWrite(k.run.history)
+}
+
+// showsFailedWrite reports whether a read has the value of a write that had no effect, as its client says.
+func showsFailedWrite(history []*operation) bool {
+	hasFailed := map[string]bool{} // by value
+	for _, o := range history {
+		if o.outcome == failed && o.written() != "" {
+			hasFailed[o.Value] = true
+		}
+	}
+	return slices.ContainsFunc(history, func(o *operation) bool { return o.isRead() && hasFailed[o.seen] })
 }
 
 // hasFailedDelete reports whether a delete without effect lies between a write and a read.
