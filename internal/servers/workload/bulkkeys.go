@@ -46,6 +46,7 @@ type bulkKey struct {
 	writes      []bulkOperation // those that a read may show
 	dropped     []bulkOperation // those that had no effect, as their client says
 	first       bulkOperation   // acknowledged one
+	hadValueAt  int64           // the call of the last read that found a value
 	isInUse     bool            // a ring has it
 	isNearEvent bool            // so it is read at each server
 	isRead      bool

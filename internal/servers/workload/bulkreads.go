@@ -46,6 +46,7 @@ type bulkRead struct {
 // suspect is a key with its reads, from the first unexpected one on.
 type suspect struct {
 	writes, reads []*operation
+	failedDeletes []*operation              // those that may explain the first read
 	newest        map[sim.ProcID]*operation // by the server that was asked
 }
 
@@ -139,6 +140,9 @@ func (ch *bulkCheck) takeRead(c *bulkClient, m *message) {
 		return
 	}
 	r.answeredAt, r.lastError = ch.now(), ""
+	if read.seen != "" {
+		k.hadValueAt = max(k.hadValueAt, read.call)
+	}
 	if slices.ContainsFunc(k.writes, func(o bulkOperation) bool { return o.ret > read.call }) { // the key has changed meanwhile
 		return
 	}
@@ -195,7 +199,7 @@ func (ch *bulkCheck) suspect(key int, read *operation) {
 	if r.suspects == nil {
 		r.suspects = map[int]*suspect{}
 	}
-	r.suspects[key] = &suspect{writes: ch.writesOf(key, read), newest: map[sim.ProcID]*operation{}}
+	r.suspects[key] = &suspect{writes: ch.writesOf(key, read), failedDeletes: ch.failedDeletes(key), newest: map[sim.ProcID]*operation{}}
 	ch.keys.all[key].isNearEvent = true
 	for i := range ch.writers {
 		ring := &ch.writers[i].ring
@@ -323,22 +327,23 @@ func (ch *bulkCheck) judgeSuspects(all map[int]*suspect, j *verdict) {
 		return
 	}
 	var wrong recorded.Judgement
-	var history []*operation
+	var history, failedDeletes []*operation
 	for _, key := range slices.Sorted(maps.Keys(all)) {
 		history = slices.Concat(history, all[key].writes, all[key].reads)
+		failedDeletes = append(failedDeletes, all[key].failedDeletes...)
 		wrong.Refused = append(wrong.Refused, recorded.Refusal{Key: bulkKeyName(key)})
+	}
+	others := ch.inParts().history
+	if showsFailedWrite(others) || showsFailedWrite(history) {
+		history = append(history, failedDeletes...)
 	}
 	for _, o := range history {
 		if !slices.ContainsFunc(ch.bulkHistory, func(other *operation) bool { return other.call == o.call }) {
 			ch.bulkHistory = append(ch.bulkHistory, o)
 		}
 	}
-	history = slices.Concat(ch.inParts().history, history)
-	if showsFailedWrite(history) {
-		history = append(history, ch.failedDeletes(all)...)
-	}
 	var own verdict
-	ch.keyCheckWith(history).judgeKeys(&wrong, &own)
+	ch.keyCheckWith(slices.Concat(others, history)).judgeKeys(&wrong, &own)
 	j.Violations = append(j.Violations, own.Violations...)
 	if len(own.Violations) == 0 {
 		j.Inconclusive++
@@ -346,13 +351,12 @@ func (ch *bulkCheck) judgeSuspects(all map[int]*suspect, j *verdict) {
 	}
 }
 
-// failedDeletes returns the deletes of some keys that had no effect, as their clients say.
-func (ch *bulkCheck) failedDeletes(keys map[int]*suspect) (all []*operation) {
-	for _, key := range slices.Sorted(maps.Keys(keys)) {
-		for _, o := range ch.keys.all[key].dropped {
-			if ch.plan.verbs[o.verb].does == deletes {
-				all = append(all, ch.whole(key, o))
-			}
+// failedDeletes returns the deletes of a key that had no effect, as their clients say, since a read has last found a value.
+func (ch *bulkCheck) failedDeletes(key int) (all []*operation) {
+	k := &ch.keys.all[key]
+	for _, o := range k.dropped {
+		if ch.plan.verbs[o.verb].does == deletes && o.ret > k.hadValueAt {
+			all = append(all, ch.whole(key, o))
 		}
 	}
 	return all

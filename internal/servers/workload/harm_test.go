@@ -57,6 +57,12 @@ func TestEachHarmOfAKeyHasItsMark(t *testing.T) {
 		{"kv", "", failedPut + "c1 put k0 ok; c1 delete k0 failed; power; " + last, "get; get saw a delete that had no effect"},
 		{"kv", "", failedPut + "c1 put k0 ok; power; " + last, "a write was lost after a power loss; get"},
 		{"kv", "", failedPut + "c1 put k0 ok; c1 delete k0 failed; c2 get k0 c1-2; power; " + last, "a write was lost after a power loss; get"},
+		{"kv", "", failedPut + "c1 put k0; c3 put k0 ok; c1 ok; c1 delete k0 failed; c2 get k0 c3-1; power; " + last, "a write was lost after a power loss; get"},
+		{"kv", "", failedPut + "c1 put k0 ok; c1 delete k0 failed; c3 put k0 unknown; c2 get k0 c3-1; power; " + last, "a write was lost after a power loss; get"},
+		{"kv", "", "c1 put k0 ok; c1 delete k0 failed; c3 put k0 failed; c2 get k0 c3-1; power; " + last, "a write was lost after a power loss; get"},
+		{"kv", "", failedPut + "c1 put k0 ok; c2 get k0 nothing; c1 put k0 ok; c1 delete k0 failed; c2 get k0 c1-3; power; " + last, "a write was lost after a power loss; get; " + old},
+		{"kv", "", failedPut + "c1 put k0 ok; power; c2 get k0 nothing; c1 delete k0 failed; " + last, "a write was lost after a power loss; get"},
+		{"kv", "", "c1 put k1 failed; c2 get k2 c1-1; c1 put k0 ok; c1 delete k0 failed; power; " + last, "a write was lost after a power loss; get" + invented},
 		// The old read makes the next answers contradict it, although they are right.
 		{"kv", "", "c1 put k0; c2 put k0 ok; c1 ok; c3 get k0 c2-1; c1 GET k0 c1-1; c1 cas k0 ok", old},
 
@@ -196,3 +202,56 @@ func TestWritesOnlyIn(t *testing.T) {
 }
 
 const lostMark = "a write was lost "
+
+func TestFailedDeleteOfABulkKeyHidesNoLoss(t *testing.T) {
+	for _, c := range []struct {
+		isSeenLater bool
+		mark        string
+	}{
+		{isSeenLater: false, mark: "get saw a delete that had no effect"},
+		{isSeenLater: true, mark: "a write was lost after a power loss"},
+	} {
+		w := scripted(t, Settings{Model: "kv"}, 3)
+		play(w, "c1 put k1 failed; c2 get k1 c1-1")
+		ch := w.Bulk
+		ch.writers = []bulkClient{{op: bulkOperation{client: FirstBulkClient}}}
+		ch.keys.all = make([]bulkKey, 1)
+		client := &ch.writers[0]
+		complete := func(verb string, result outcome) {
+			ch.start(client, noTask, position(ch.plan.verbs, verb), 0, 1)
+			ch.events++
+			client.op.ret, client.op.outcome = ch.events, result
+		}
+		write := func(verb string, result outcome) {
+			complete(verb, result)
+			ch.keys.add(0, client.op)
+			ch.keys.end(0, client.op, false)
+		}
+		read := func(response message) {
+			complete("get", answered)
+			ch.takeRead(client, &response)
+		}
+
+		write("put", answered)
+		value := ch.valueOf(client.op)
+		write("delete", failed)
+		if c.isSeenLater {
+			read(ok(value))
+		}
+		w.ServerEnds(true)
+		ch.final = true
+		for range readsOfALoss {
+			read(ok(nil))
+		}
+
+		var j verdict
+		ch.judge(&j)
+		if got := marksOf(j.Violations); got != c.mark {
+			t.Errorf("%+v: got %q", c, got)
+		}
+		showsDelete := slices.ContainsFunc(ch.bulkHistory, func(o *operation) bool { return o.verb.does == deletes })
+		if showsDelete == c.isSeenLater {
+			t.Errorf("%+v: the history has the delete: %v", c, showsDelete)
+		}
+	}
+}

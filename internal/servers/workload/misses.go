@@ -57,18 +57,39 @@ func (k *keyHistory) blamesFailedDelete(write, read *operation) bool {
 	if k.run.restartBetween(write, read) == noRestart {
 		return k.hasFailedDelete(write, read)
 	}
-	return k.hasFailedDelete(k.lastSighting(write, read), read) && showsFailedWrite(k.run.history)
+	return k.hasFailedDelete(k.run.aroundRemoval(write, read)) && showsFailedWrite(k.run.history)
+}
+
+// aroundRemoval is for a read that finds no value after a write. It returns the last operation before the read at which
+// the key had any value, and the first read after that which found none.
+func (run *runState) aroundRemoval(write, read *operation) (before, after *operation) {
+	reads := slices.DeleteFunc(slices.Clone(run.history), func(o *operation) bool { return o.Key != read.Key || !o.isRead() })
+	before, after = write, read
+	for _, o := range reads {
+		if o.seen != "" && o.call > before.call && o.ret < read.call {
+			before = o
+		}
+	}
+	for _, o := range reads {
+		if o.seen == "" && o.call > max(before.ret, write.ret) && o.ret < after.ret {
+			after = o
+		}
+	}
+	return before, after
 }
 
 // showsFailedWrite reports whether a read has the value of a write that had no effect, as its client says.
 func showsFailedWrite(history []*operation) bool {
-	hasFailed := map[string]bool{} // by value
+	writes := map[string]*operation{} // by value
 	for _, o := range history {
 		if o.outcome == failed && o.written() != "" {
-			hasFailed[o.Value] = true
+			writes[o.Value] = o
 		}
 	}
-	return slices.ContainsFunc(history, func(o *operation) bool { return o.isRead() && hasFailed[o.seen] })
+	return slices.ContainsFunc(history, func(o *operation) bool {
+		write := writes[o.seen]
+		return o.isRead() && write != nil && write.Key == o.Key && write.call < o.ret
+	})
 }
 
 // hasFailedDelete reports whether a delete without effect lies between a write and a read.
