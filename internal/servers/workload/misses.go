@@ -52,12 +52,13 @@ func (k *keyHistory) missOf(o *operation) harm {
 }
 
 // blamesFailedDelete reports whether a delete without effect is the best reason why a read finds no value after a write.
-// After a restart, a loss is a better one, unless the run has shown that failed writes take effect.
+// The delete must lie where the value went away. After a restart, a loss is a better reason, unless the run has shown
+// that failed writes take effect.
 func (k *keyHistory) blamesFailedDelete(write, read *operation) bool {
-	if k.run.restartBetween(write, read) == noRestart {
-		return k.hasFailedDelete(write, read)
+	if !k.hasFailedDelete(k.run.aroundRemoval(write, read)) {
+		return false
 	}
-	return k.hasFailedDelete(k.run.aroundRemoval(write, read)) && showsFailedWrite(k.run.history)
+	return k.run.restartBetween(write, read) == noRestart || showsFailedWrite(k.run.history)
 }
 
 // aroundRemoval is for a read that finds no value after a write. It returns the last operation before the read at which
@@ -87,8 +88,9 @@ func showsFailedWrite(history []*operation) bool {
 		}
 	}
 	return slices.ContainsFunc(history, func(o *operation) bool {
-		write := writes[o.seen]
-		return o.isRead() && write != nil && write.Key == o.Key && write.call < o.ret
+		write, hasFailed := writes[o.seen]
+		canSeeWrite := hasFailed && write.Key == o.Key && write.call < o.ret
+		return o.isRead() && canSeeWrite
 	})
 }
 
