@@ -327,15 +327,10 @@ func (ch *bulkCheck) judgeSuspects(all map[int]*suspect, j *verdict) {
 		return
 	}
 	var wrong recorded.Judgement
-	var history, failedDeletes []*operation
+	var history []*operation
 	for _, key := range slices.Sorted(maps.Keys(all)) {
-		history = slices.Concat(history, all[key].writes, all[key].reads)
-		failedDeletes = append(failedDeletes, all[key].failedDeletes...)
+		history = slices.Concat(history, all[key].writes, all[key].failedDeletes, all[key].reads)
 		wrong.Refused = append(wrong.Refused, recorded.Refusal{Key: bulkKeyName(key)})
-	}
-	others := ch.inParts().history
-	if showsFailedWrite(others) || showsFailedWrite(history) {
-		history = append(history, failedDeletes...)
 	}
 	for _, o := range history {
 		if !slices.ContainsFunc(ch.bulkHistory, func(other *operation) bool { return other.call == o.call }) {
@@ -343,7 +338,7 @@ func (ch *bulkCheck) judgeSuspects(all map[int]*suspect, j *verdict) {
 		}
 	}
 	var own verdict
-	ch.keyCheckWith(slices.Concat(others, history)).judgeKeys(&wrong, &own)
+	ch.keyCheckWith(slices.Concat(ch.inParts().history, history)).judgeKeys(&wrong, &own)
 	j.Violations = append(j.Violations, own.Violations...)
 	if len(own.Violations) == 0 {
 		j.Inconclusive++

@@ -57,6 +57,11 @@ func TestEachHarmOfAKeyHasItsMark(t *testing.T) {
 		{"kv", "", "c1 put k0 ok; c1 delete k0 failed; c2 get k0 c1-1; " + sixTimes("c2 get k0 nothing") + last, "a write was lost without a restart"},
 		{"kv", "", "c1 put k0 ok; c2 get k0 nothing; c1 delete k0 failed; " + sixTimes("c2 get k0 nothing") + last, "a write was lost without a restart"},
 		{"kv", "", "c1 put k0 ok; c1 delete k0 failed; power; " + last, "a write was lost after a power loss"},
+		{"kv", "", "c2 cas k0; c1 put k0 ok; c3 delete k0 failed; c2 ok; c3 get k0 c2-1; c2 cas k0 ok", "cas succeeded without a restart; " + deleteMark},
+		{"kv", "", "c1 put k0 ok; c1 delete k0 failed; c2 get k0 nothing; power; " + last, "get saw a delete that had no effect"},
+		{"kv", "", "c1 put k0 unknown; c2 get k0 c1-1; c1 delete k0 failed; c2 get k0 nothing; " + sixTimes("c2 GET k0 c1-1") + "c3 GET k0 c1-1", old},
+		{"kv", "", failedPut + "c1 put k0; c2 delete k0 failed; c2 put k0 ok; c1 ok; power; " + last, "a write was lost after a power loss; get"},
+		{"kv", "", failedPut + "c1 put k0 ok; c1 delete k0 failed; c3 cas k0 refused; power; " + last, "a write was lost after a power loss; get"},
 		{"kv", "", failedPut + "c1 put k0 ok; c1 delete k0 failed; power; " + last, "get; get saw a delete that had no effect"},
 		{"kv", "", failedPut + "c1 put k0 ok; power; " + last, "a write was lost after a power loss; get"},
 		{"kv", "", failedPut + "c1 put k0 ok; c1 delete k0 failed; c2 get k0 c1-2; power; " + last, "a write was lost after a power loss; get"},
@@ -209,13 +214,15 @@ const lostMark = "a write was lost "
 func TestFailedDeleteOfABulkKeyHidesNoLoss(t *testing.T) {
 	for _, c := range []struct {
 		isSeenLater bool
+		staysUp     bool // and no failed put takes effect
 		mark        string
 	}{
 		{isSeenLater: false, mark: "get saw a delete that had no effect"},
 		{isSeenLater: true, mark: "a write was lost after a power loss"},
+		{isSeenLater: false, staysUp: true, mark: "get saw a delete that had no effect"},
+		{isSeenLater: true, staysUp: true, mark: "a write was lost without a restart"},
 	} {
 		w := scripted(t, Settings{Model: "kv"}, 3)
-		play(w, "c1 put k1 failed; c2 get k1 c1-1")
 		ch := w.Bulk
 		ch.writers = []bulkClient{{op: bulkOperation{client: FirstBulkClient}}}
 		ch.keys.all = make([]bulkKey, 1)
@@ -241,7 +248,9 @@ func TestFailedDeleteOfABulkKeyHidesNoLoss(t *testing.T) {
 		if c.isSeenLater {
 			read(ok(value))
 		}
-		w.ServerEnds(true)
+		if !c.staysUp {
+			play(w, "c1 put k1 failed; c2 get k1 c1-1; power")
+		}
 		ch.final = true
 		for range readsOfALoss {
 			read(ok(nil))

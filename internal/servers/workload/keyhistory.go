@@ -15,14 +15,14 @@ import (
 // keyHistory is the history of one key, without the demands that its wrong answers have broken.
 type keyHistory struct {
 	run       *runState
-	ops       []*operation // by position in runState.history: nil, the operation, or a copy that demands less
+	ops       []*operation // by position in runState.history: nil, the operation, a copy that demands less, or a delete of admitDeletes
 	steps     uint64       // that its searches may still make
 	undecided bool
 	wrong     []wrongAnswer
 
 	// These describe the history as the clients have reported it.
 	writers   map[string]*operation // by value
-	changes   []*operation          // answered, and not refused
+	changes   []*operation          // answered, and not refused; admitDeletes adds to them
 	certainAt map[string]int64      // by value: the first answer that shows it, or that of its write
 	lastShown map[string]int64      // by value: the call of the last read that shows it
 
@@ -70,6 +70,13 @@ func (run *runState) keyHistory(key string, steps uint64) *keyHistory {
 	return k
 }
 
+// clone returns a copy with its own list of operations and its own budget.
+func (k *keyHistory) clone() *keyHistory {
+	other := *k
+	other.ops = slices.Clone(k.ops)
+	return &other
+}
+
 func (k *keyHistory) operations() []*operation {
 	return slices.DeleteFunc(slices.Clone(k.ops), func(o *operation) bool { return o == nil })
 }
@@ -86,12 +93,18 @@ func (k *keyHistory) judge() {
 	}
 	// Stored cases name the first wrong answer, and judgeWrites may take it away.
 	firstAnswer := wrongAnswer{at: first.Misfit.Line, violation: k.violation(first, false)}
+	_, showsDelete := k.clone().blamedDelete(first)
 	k.judgeWrites()
+	k.admitDeletes()
 	k.lasting, k.lacking = k.lastingMisses(), k.missesOfOneServer()
 	if at := slices.IndexFunc(k.wrong, func(a wrongAnswer) bool { return a.at == firstAnswer.at }); at >= 0 {
 		k.wrong[at].violation = firstAnswer.violation
 	} else {
-		firstAnswer.harm = k.missOf(k.run.history[firstAnswer.at])
+		wrong := k.run.history[firstAnswer.at]
+		firstAnswer.harm = k.missOf(wrong)
+		if showsDelete {
+			firstAnswer.harm = k.run.harmOfRead(droppedDelete, wrong)
+		}
 		k.wrong = append(k.wrong, firstAnswer)
 	}
 	k.judgeOn(false, k.missOf, k.excuseMiss)

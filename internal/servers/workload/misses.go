@@ -16,10 +16,7 @@ const readsOfALoss = 6
 // contradicts an earlier read.
 func (k *keyHistory) missOf(o *operation) harm {
 	w, write := k.run, k.lastChange(o)
-	h := harm{kind: missedWrite, verb: w.plan.verbs[w.plan.final[0]].name}
-	if o.whole != nil {
-		h.verb, h.unlisted = o.Name, o.whole.is(Scan) && o.seen == ""
-	}
+	h := w.harmOfRead(missedWrite, o)
 	if !o.isRead() || write == nil {
 		return w.between(h, write, o)
 	}
@@ -31,9 +28,6 @@ func (k *keyHistory) missOf(o *operation) harm {
 		return h
 	} else if loss, isLost := k.lost[write.Value]; isLost {
 		return loss
-	} else if o.seen == "" && k.blamesFailedDelete(write, o) {
-		h.kind = droppedDelete
-		return h
 	}
 	since := k.lastSighting(write, o)
 	same := slices.DeleteFunc(k.readsAfter(since), func(other *operation) bool { return !other.hasAnswerOf(o) })
@@ -51,54 +45,12 @@ func (k *keyHistory) missOf(o *operation) harm {
 	return k.lossBefore(first)
 }
 
-// blamesFailedDelete reports whether a delete without effect is the best reason why a read finds no value after a write.
-// The delete must lie where the value went away. After a restart, a loss is a better reason, unless the run has shown
-// that failed writes take effect.
-func (k *keyHistory) blamesFailedDelete(write, read *operation) bool {
-	if !k.hasFailedDelete(k.run.aroundRemoval(write, read)) {
-		return false
+// harmOfRead returns a harm with the verb of the model's read, or with that of the scan or transaction that o is a part of.
+func (run *runState) harmOfRead(kind harmKind, o *operation) harm {
+	if o.whole != nil {
+		return harm{kind: kind, verb: o.Name, unlisted: o.whole.is(Scan) && o.seen == ""}
 	}
-	return k.run.restartBetween(write, read) == noRestart || showsFailedWrite(k.run.history)
-}
-
-// aroundRemoval is for a read that finds no value after a write. It returns the last operation before the read at which
-// the key had any value, and the first read after that which found none.
-func (run *runState) aroundRemoval(write, read *operation) (before, after *operation) {
-	reads := slices.DeleteFunc(slices.Clone(run.history), func(o *operation) bool { return o.Key != read.Key || !o.isRead() })
-	before, after = write, read
-	for _, o := range reads {
-		if o.seen != "" && o.call > before.call && o.ret < read.call {
-			before = o
-		}
-	}
-	for _, o := range reads {
-		if o.seen == "" && o.call > max(before.ret, write.ret) && o.ret < after.ret {
-			after = o
-		}
-	}
-	return before, after
-}
-
-// showsFailedWrite reports whether a read has the value of a write that had no effect, as its client says.
-func showsFailedWrite(history []*operation) bool {
-	writes := map[string]*operation{} // by value
-	for _, o := range history {
-		if o.outcome == failed && o.written() != "" {
-			writes[o.Value] = o
-		}
-	}
-	return slices.ContainsFunc(history, func(o *operation) bool {
-		write, hasFailed := writes[o.seen]
-		canSeeWrite := hasFailed && write.Key == o.Key && write.call < o.ret
-		return o.isRead() && canSeeWrite
-	})
-}
-
-// hasFailedDelete reports whether a delete without effect lies between a write and a read.
-func (k *keyHistory) hasFailedDelete(write, read *operation) bool {
-	return slices.ContainsFunc(k.operations(), func(o *operation) bool {
-		return o.verb.does == deletes && o.outcome == failed && o.ret > write.call && o.call < read.ret
-	})
+	return harm{kind: kind, verb: run.plan.verbs[run.plan.final[0]].name}
 }
 
 // lossBefore names the loss that a read shows. Another server can show the write after the restart that dooms it.

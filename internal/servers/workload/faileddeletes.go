@@ -1,0 +1,140 @@
+package workload
+
+// A failed put that takes effect shows itself by its value. A failed delete has no value, so it looks like a lost write.
+// The checker tells them apart: a delete gets the blame only if the history is legal with it, beyond the wrong response.
+
+import (
+	"math"
+	"slices"
+
+	"raftsim/checker/recorded"
+)
+
+// mostSuspectedDeletes bounds the failed deletes that the checker tries for one wrong response.
+const mostSuspectedDeletes = 8
+
+// admitDeletes lets those failed deletes take effect that explain wrong responses, and records that harm.
+// Its searches have their own budget. If they use it up, the remaining responses get the marks of missed writes.
+func (k *keyHistory) admitDeletes() {
+	if !slices.ContainsFunc(k.ops, isFailedDelete) {
+		return
+	}
+	trial := k.clone()
+	for _, a := range k.wrong {
+		if o := k.run.history[a.at]; o.isRead() { // even the value of a failed put shows that the key was not empty
+			trial.ops[a.at] = o
+		}
+	}
+	for count := 0; count < mostWrongReads && !trial.undecided; count++ {
+		r := trial.refusal(historyOf(trial.ops, false))
+		if r == nil {
+			return
+		}
+		at, isBlamed := trial.blamedDelete(r)
+		if !isBlamed {
+			trial.takeBackWithRepeats(r.Misfit.Line)
+			continue
+		}
+		h := k.run.harmOfRead(droppedDelete, trial.ops[r.Misfit.Line])
+		if !slices.ContainsFunc(k.wrong, func(a wrongAnswer) bool { return a.harm == h }) {
+			k.wrong = append(k.wrong, wrongAnswer{at: r.Misfit.Line, harm: h, violation: trial.violation(r, false)})
+		}
+		k.ops[at] = k.ops[at].acknowledged()
+		k.changes = append(k.changes, k.ops[at])
+		trial.ops[at], trial.changes = k.ops[at], k.changes
+	}
+}
+
+// blamedDelete returns the position of the failed delete that best explains a wrong response.
+// Of equally good ones it takes the first to end, because the others may explain later responses.
+func (k *keyHistory) blamedDelete(r *recorded.Refusal) (best int, found bool) {
+	if k.hasBetterReason(r) {
+		return 0, false
+	}
+	wrong := k.ops[r.Misfit.Line]
+	var suspects []int
+	for at, o := range k.ops {
+		if isFailedDelete(o) && o.call < wrong.ret {
+			suspects = append(suspects, at)
+		}
+	}
+	slices.SortFunc(suspects, func(a, b int) int { return byAnswer(k.ops[a], k.ops[b]) })
+	furthest := wrong.ret
+	for _, at := range suspects[max(0, len(suspects)-mostSuspectedDeletes):] {
+		ops := slices.Clone(k.ops)
+		ops[at] = ops[at].acknowledged()
+		legalUntil := int64(math.MaxInt64)
+		if next := k.refusal(historyOf(ops, false)); next != nil {
+			legalUntil = next.Misfit.Return
+		}
+		if k.undecided {
+			break
+		}
+		if legalUntil > furthest {
+			best, furthest, found = at, legalUntil, true
+		}
+	}
+	return best, found
+}
+
+// hasBetterReason reports whether a wrong response is more likely an old read or a loss than the work of a failed delete.
+// It is an old read if the missed value comes back. After a restart it is a loss, unless failed writes take effect in this run.
+func (k *keyHistory) hasBetterReason(r *recorded.Refusal) bool {
+	wrong := k.ops[r.Misfit.Line]
+	write := k.lastChange(wrong)
+	comesBack := func(earlier *operation) bool {
+		isMissed := earlier != nil && k.certainAt[earlier.Value] < wrong.call && !wrong.shows(earlier)
+		return isMissed && k.returns(earlier, wrong)
+	}
+	if comesBack(write) || r.After != nil && comesBack(k.writers[r.After.Text]) {
+		return true
+	}
+	return k.run.restartBetween(write, wrong) != noRestart && !showsFailedWrite(k.run.history)
+}
+
+// takeBackWithRepeats leaves out a wrong response, and the reads that repeat it until the key changes.
+// So a delete that comes after a loss gets no blame for them.
+func (k *keyHistory) takeBackWithRepeats(at int) {
+	wrong := k.ops[at]
+	k.takeBack(at)
+	if !wrong.isRead() {
+		return
+	}
+	write := k.lastChange(wrong)
+	for next, o := range k.ops {
+		if o == nil || !o.isRead() || o.ret < wrong.ret {
+			continue
+		}
+		if o.hasAnswerOf(wrong) && k.lastChange(o) == write {
+			k.ops[next] = nil
+		} else if o.call > wrong.ret {
+			return
+		}
+	}
+}
+
+// showsFailedWrite reports whether a read has the value of a write that had no effect, as its client says.
+func showsFailedWrite(history []*operation) bool {
+	writes := map[string]*operation{} // by value
+	for _, o := range history {
+		if o.outcome == failed && o.written() != "" {
+			writes[o.Value] = o
+		}
+	}
+	return slices.ContainsFunc(history, func(o *operation) bool {
+		write, hasFailed := writes[o.seen]
+		canSeeWrite := hasFailed && write.Key == o.Key && write.call < o.ret
+		return o.isRead() && canSeeWrite
+	})
+}
+
+func isFailedDelete(o *operation) bool {
+	return o != nil && o.verb.does == deletes && o.outcome == failed
+}
+
+// acknowledged returns a copy of a write that has taken effect between its call and its response.
+func (o *operation) acknowledged() *operation {
+	write := *o
+	write.outcome = answered
+	return &write
+}
