@@ -25,6 +25,7 @@ func (k *keyHistory) admitDeletes() {
 			trial.ops[a.at] = o
 		}
 	}
+	trial.leaveOutReads(k.showsOverwritten)
 	for count := 0; count < mostWrongReads && !trial.undecided; count++ {
 		r := trial.refusal(historyOf(trial.ops, false))
 		if r == nil {
@@ -39,10 +40,16 @@ func (k *keyHistory) admitDeletes() {
 		if !slices.ContainsFunc(k.wrong, func(a wrongAnswer) bool { return a.harm == h }) {
 			k.wrong = append(k.wrong, wrongAnswer{at: r.Misfit.Line, harm: h, violation: trial.violation(r, false)})
 		}
-		k.ops[at] = k.ops[at].acknowledged()
+		k.ops = withEffect(k.ops, at)
 		k.changes = append(k.changes, k.ops[at])
 		trial.ops[at], trial.changes = k.ops[at], k.changes
 	}
+}
+
+// showsOverwritten reports whether a read has a value that another write had replaced before the read began. No delete explains that.
+func (k *keyHistory) showsOverwritten(read *operation) bool {
+	write := k.lastChange(read)
+	return read.seen != "" && write != nil && k.certainAt[read.seen] < write.call
 }
 
 // blamedDelete returns the position of the failed delete that best explains a wrong response.
@@ -52,29 +59,43 @@ func (k *keyHistory) blamedDelete(r *recorded.Refusal) (best int, found bool) {
 		return 0, false
 	}
 	wrong := k.ops[r.Misfit.Line]
+	write := k.lastChange(wrong)
+	if write != nil {
+		write = k.lastChange(write) // a delete before the last change can still decide the order of concurrent writes
+	}
 	var suspects []int
 	for at, o := range k.ops {
-		if isFailedDelete(o) && o.call < wrong.ret {
+		if !isFailedDelete(o) || o.call > wrong.ret {
+			continue
+		}
+		if isOverwritten := write != nil && o.ret < write.call; !isOverwritten {
 			suspects = append(suspects, at)
 		}
 	}
 	slices.SortFunc(suspects, func(a, b int) int { return byAnswer(k.ops[a], k.ops[b]) })
 	furthest := wrong.ret
 	for _, at := range suspects[max(0, len(suspects)-mostSuspectedDeletes):] {
-		ops := slices.Clone(k.ops)
-		ops[at] = ops[at].acknowledged()
-		legalUntil := int64(math.MaxInt64)
-		if next := k.refusal(historyOf(ops, false)); next != nil {
-			legalUntil = next.Misfit.Return
-		}
-		if k.undecided {
-			break
-		}
-		if legalUntil > furthest {
-			best, furthest, found = at, legalUntil, true
+		if until := k.legalUntil(withEffect(k.ops, at)); until > furthest {
+			best, furthest, found = at, until, true
 		}
 	}
-	return best, found
+	if !found {
+		return 0, false
+	}
+	// A delete that makes a right response wrong has had no effect.
+	others := k.clone()
+	others.takeBackWithRepeats(r.Misfit.Line)
+	return best, k.legalUntil(withEffect(others.ops, best)) >= k.legalUntil(others.ops)
+}
+
+// legalUntil returns when the first wrong response among ops came, or the beginning if the checker gives up.
+func (k *keyHistory) legalUntil(ops []*operation) int64 {
+	if r := k.refusal(historyOf(ops, false)); r != nil {
+		return r.Misfit.Return
+	} else if k.undecided {
+		return beginning
+	}
+	return math.MaxInt64
 }
 
 // hasBetterReason reports whether a wrong response is more likely an old read or a loss than the work of a failed delete.
@@ -132,9 +153,11 @@ func isFailedDelete(o *operation) bool {
 	return o != nil && o.verb.does == deletes && o.outcome == failed
 }
 
-// acknowledged returns a copy of a write that has taken effect between its call and its response.
-func (o *operation) acknowledged() *operation {
-	write := *o
+// withEffect returns a copy of ops in which a failed write has taken effect between its call and its response.
+func withEffect(ops []*operation, at int) []*operation {
+	write := *ops[at]
 	write.outcome = answered
-	return &write
+	ops = slices.Clone(ops)
+	ops[at] = &write
+	return ops
 }

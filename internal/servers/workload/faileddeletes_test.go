@@ -63,9 +63,8 @@ func isLegalWithDeletes(t *testing.T, history []*operation) bool {
 		}
 		return len(found.Refused) == 0
 	}
-	with, without := slices.Clone(history), slices.Clone(history)
-	with[at], without[at] = history[at].acknowledged(), nil
-	return isLegalWithDeletes(t, with) || isLegalWithDeletes(t, without)
+	without := slices.Delete(slices.Clone(history), at, at+1)
+	return isLegalWithDeletes(t, withEffect(history, at)) || isLegalWithDeletes(t, without)
 }
 
 func TestFailedDeletesGetTheBlameForWhatTheyExplain(t *testing.T) {

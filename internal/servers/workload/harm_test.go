@@ -57,6 +57,7 @@ func TestEachHarmOfAKeyHasItsMark(t *testing.T) {
 		{"kv", "", "c1 put k0 ok; c1 delete k0 failed; c2 get k0 c1-1; " + sixTimes("c2 get k0 nothing") + last, "a write was lost without a restart"},
 		{"kv", "", "c1 put k0 ok; c2 get k0 nothing; c1 delete k0 failed; " + sixTimes("c2 get k0 nothing") + last, "a write was lost without a restart"},
 		{"kv", "", "c1 put k0 ok; c1 delete k0 failed; power; " + last, "a write was lost after a power loss"},
+		{"kv", "", "c1 put k0 ok; c2 get k0; c1 put k0 ok; c1 delete k0 failed; c2 nothing; " + sixTimes("c3 GET k0 c1-2") + "c1 GET k0 c1-2", old},
 		{"kv", "", "c2 cas k0; c1 put k0 ok; c3 delete k0 failed; c2 ok; c3 get k0 c2-1; c2 cas k0 ok", "cas succeeded without a restart; " + deleteMark},
 		{"kv", "", "c1 put k0 ok; c1 delete k0 failed; c2 get k0 nothing; power; " + last, "get saw a delete that had no effect"},
 		{"kv", "", "c1 put k0 unknown; c2 get k0 c1-1; c1 delete k0 failed; c2 get k0 nothing; " + sixTimes("c2 GET k0 c1-1") + "c3 GET k0 c1-1", old},

@@ -95,8 +95,8 @@ func (k *keyHistory) judge() {
 	firstAnswer := wrongAnswer{at: first.Misfit.Line, violation: k.violation(first, false)}
 	_, showsDelete := k.clone().blamedDelete(first)
 	k.judgeWrites()
-	k.admitDeletes()
 	k.lasting, k.lacking = k.lastingMisses(), k.missesOfOneServer()
+	k.admitDeletes() // only now, because a failed delete must never count as a lost write
 	if at := slices.IndexFunc(k.wrong, func(a wrongAnswer) bool { return a.at == firstAnswer.at }); at >= 0 {
 		k.wrong[at].violation = firstAnswer.violation
 	} else {
