@@ -1,13 +1,33 @@
-# The finite checks that take too long for .ci/run. .ci/prerelease makes them with fixed seeds, and .ci/nightly with new ones.
+# The finite checks that take too long for .ci/run. Each is in one of two lists. .ci/prerelease makes the first on the commit itself.
+# The night makes the second in pieces of about 20 minutes: a whole stage, or each NAME/PART that the function parts_NAME prints.
 
-checks=(cross release full test command manual promises grid kill ext4 32bit wasm race arm64 servers gotools packages findings scripts bench cifiles slurm gitlab kubernetes)
-test_limit=2h # of each package, or of each test with a process of its own
+commit_checks=(pages hashicorp findings race 32bit wasm cross release gotools cifiles)
+night_checks=(test command manual promises grid kill ext4 arm64 servers packages scripts fixes bench slurm gitlab kubernetes)
+test_limit=2h # of each package
 seeds=${RAFTSIM_DIGEST_SEEDS:-1000}
 
 source .ci/stages.sh
 source .ci/engines.sh
+source .ci/servers.sh
 export RAFTSIM_NIGHTLY=1 # see internal/dev/testlevel
 GOFLAGS+=" -count=1"     # many tests draw new cases each time, so Go must not repeat their last results
+
+# pieces_of STAGE... prints the names of the pieces of these stages.
+pieces_of() {
+	local name
+	for name in "$@"; do
+		if declare -F "parts_$name" >/dev/null; then "parts_$name" | sed "s|^|$name/|"; else echo "$name"; fi
+	done
+}
+
+# long_tests PACKAGE FLAG... runs the tests that the flags select. A selection that has lost its tests must not pass.
+long_tests() {
+	go test -timeout="$test_limit" "$@" | tee "$work/tests.log"
+	! grep -F 'no tests to run' "$work/tests.log"
+}
+
+# fractions N prints the names of N parts for testlevel.InPart.
+fractions() { seq -f "%g-of-$1" "$1"; }
 
 # stage_cross compiles the packages that differ on arm64, and the program for browsers.
 stage_cross() {
@@ -48,7 +68,10 @@ stage_release() {
 	"$program" --cluster . campaign mixed --seeds 1-3
 }
 
-# stage_full runs the short forms of all tests. Unlike .ci/run, it follows all tutorials of the manual.
+# stage_hashicorp has the short tests of the one module that .ci/run leaves out.
+stage_hashicorp() { (cd scenarios/hosted/hashicorp && full_tests ./...); }
+
+# stage_full runs the short forms of all tests. It is in no list, because other stages run each of them.
 stage_full() {
 	install_c_tools
 	has_browser || true
@@ -56,39 +79,83 @@ stage_full() {
 	in_modules full_tests ./...
 }
 
-# stage_test runs the long forms of the tests, except those of the three packages that the next four stages have.
+# A package belongs to the last of these folders that holds it, and otherwise to the part "others".
+parts_test() {
+	printf '%s\n' others checker raft sim internal/engine internal/servers internal/dev scenarios \
+		scenarios/{mutants,mutants/auto,hosted,hosted/hashicorp,hosted/examples}
+}
+
+# stage_test PART runs the long forms of the tests, except those of the three packages that the next stages have.
 stage_test() {
 	install_c_tools
 	has_browser || true
 	modules+=("${examples[@]}")
-	in_modules long_tests
+	in_modules go list -find -f '{{.Dir}}' ./... >"$work/folders"
+	folders_of_part "$1" <"$work/folders" | grep -vxE 'internal/(command|dev/pagetest|dev/grid)' | on_each_core test_package
 }
 
-long_tests() { go list ./... | grep -vxE 'raftsim/internal/(command|dev/pagetest|dev/grid)' | on_each_core test test_package; }
-
-test_package() { go test -timeout="$test_limit" "$1"; }
-
-stage_command() {
-	install_c_tools
-	install_python
-	in_processes ./internal/command
+folders_of_part() {
+	local folder part parts last
+	parts=$(parts_test)
+	while read -r folder; do
+		folder=${folder#"$PWD"/} last=others
+		for part in $parts; do [[ $folder/ != "$part"/* ]] || last=$part; done
+		[ "$last" != "$1" ] || echo "$folder"
+	done
 }
 
-# stage_manual follows all pages, also those that build etcd.
-stage_manual() {
+test_package() { go test -C "$1" -timeout="$test_limit" .; }
+
+parts_command() { echo TestExportedTest && fractions 2 | sed 's|^|TestGridOfFailingTests/|'; }
+
+# stage_command TEST[/PART] has the tests of the command that have a long form. .ci/run has the others.
+stage_command() { long_test ./internal/command "$1"; }
+
+# long_test PACKAGE TEST[/PART] runs one test, or a part of its cases.
+long_test() {
+	local part=
+	[[ $2 != */* ]] || part=${2#*/}
+	RAFTSIM_PART=$part long_tests "$1" -run "^${2%/*}\$"
+}
+
+# parts_manual prints the pages with commands that are about the project, and not for its users.
+parts_manual() { sed -nE 's,^\s*"(evidence|project)/(.+\.md)":.*,\2,p' internal/dev/pagetest/guidelist_test.go; }
+
+# stage_manual PAGE follows one of those pages.
+stage_manual() { follow_pages -run "^TestCommandsOfTheGuides\$/^$1\$"; }
+
+# stage_pages follows all other pages, also those that build etcd.
+stage_pages() { follow_pages -run '^TestCommandsOf' -skip "^TestCommandsOfTheGuides\$/^($(parts_manual | paste -sd'|' -))\$"; }
+
+follow_pages() {
 	install_c_tools
 	install_python
 	[ "${CI:-}" != true ] || command -v jq >/dev/null || install_packages jq || true
 	has_browser || true
-	in_processes ./internal/dev/pagetest
+	long_tests ./internal/dev/pagetest "$@"
 }
 
-# stage_promises gives correct servers up to 1,000 seeds with each check, to find false alarms.
-stage_promises() { in_processes ./internal/dev/grid TestGrid; }
+# sweeps prints the tests of package grid that give a correct server many seeds.
+sweeps() {
+	awk -F'[ (]' '/^func / { test = $2 } /mustPass\(|testlevel\.Size\(/ && test ~ /^Test/ && !seen[test]++ { print test }' internal/dev/grid/*_test.go
+}
+
+parts_promises() { sweeps | grep -vxE 'TestGrid|TestWatches' && fractions 3 | sed 's|^|TestWatches/|' && echo others; }
+
+# stage_promises TEST[/PART] gives correct servers up to 1,000 seeds with each check, to find false alarms.
+stage_promises() {
+	if [ "$1" = others ]; then
+		long_tests ./internal/dev/grid -skip "^($(sweeps | paste -sd'|' -))\$"
+	else
+		long_test ./internal/dev/grid "$1"
+	fi
+}
+
+parts_grid() { fractions 9; }
 
 stage_grid() {
 	has_native "the grid" || return 0
-	go test -timeout="$test_limit" -run '^TestGrid$' ./internal/dev/grid
+	long_test ./internal/dev/grid "TestGrid/$1"
 }
 
 # stage_gotools uses the command test with Delve and with gotestsum.
@@ -120,45 +187,38 @@ stage_32bit() { on_32_bits "$seeds" "$test_limit"; }
 stage_wasm() { in_webassembly "$seeds"; }
 stage_race() { with_race_detector "$seeds" "$test_limit"; }
 
-# stage_arm64 runs the tests of the engine, and the comparisons with the real kernel, on an emulated arm64. It leaves out a test
-# that moves the go command. The comparisons use /tmp, because a shared folder does not behave as a disk does.
-stage_arm64() {
-	if ! hash qemu-system-aarch64 cpio apt-get 2>/dev/null || ! grep -qs '^VERSION_CODENAME=bookworm' /etc/os-release; then
-		skip "real servers on arm64" "they need Debian 12 with qemu-system-arm and cpio"
-		return
-	fi
-	GOARCH=arm64 CGO_ENABLED=0 go test -c -o "$work/arm64/bin/" ./internal/command ./internal/engine/{native,build,linux/files,linux/sockets,linux/system}
-	local part failed=0
-	for part in engine/build engine/build:stamps engine/native engine/linux/{files,system,sockets} command; do
-		unless_passed "arm64-$part" test_on_arm64 "$part" || failed=1
-	done
-	return "$failed"
-}
+parts_arm64() { printf '%s\n' engine/build:{stamps,godebug,others} engine/native:{kernel,others} engine/linux/{files,system,sockets} command; }
 
-# test_on_arm64 PACKAGE[:GROUP] boots the emulator for one package below internal, or for a group of its tests.
-test_on_arm64() {
+# stage_arm64 PACKAGE[:GROUP] runs the tests of a package below internal on an emulated arm64. It leaves out a test that moves the
+# go command. The comparisons with the real kernel use /tmp, because a shared folder does not behave as a disk does.
+stage_arm64() {
+	has_emulator || return 0
 	local package=${1%:*}
 	local tests="${package##*/}.test -test.timeout 90m" script
 	case $1 in
-	engine/native) script="TMPDIR=/tmp $tests -test.run TestSameAsTheRealKernel; $tests -test.skip TestSameAsTheRealKernel" ;;
-	engine/build) script="$tests -test.skip '^TestBinaryDependsOnNoFolder|^TestStamp'" ;;
+	engine/native:kernel) script="TMPDIR=/tmp $tests -test.run TestSameAsTheRealKernel" ;;
+	engine/native:others) script="$tests -test.skip TestSameAsTheRealKernel" ;;
 	engine/build:stamps) script="$tests -test.run ^TestStamp" ;;
+	engine/build:godebug) script="$tests -test.run ^TestGodebug" ;;
+	engine/build:others) script="$tests -test.skip '^TestBinaryDependsOnNoFolder|^TestStamp|^TestGodebug'" ;;
 	command) script="$tests -test.run '^Test(TestsStartPrograms|Cover|NativeTests|RacesOfTests|RaceAndDeadlockOfAServer)\$'" ;;
 	*) script="TMPDIR=/tmp $tests" ;;
 	esac
-	echo "    internal/$1"
+	GOARCH=arm64 CGO_ENABLED=0 go test -c -o "$work/arm64/bin/" "./internal/$package"
 	RAFTSIM_ARM64_SECONDS=${RAFTSIM_ARM64_SECONDS:-10800} .ci/arm64 "$work/arm64" "
 		export RAFTSIM_FULL=1 RAFTSIM_SKIPPED=\$TMPDIR/skipped
 		touch \$RAFTSIM_SKIPPED
 		cd internal/$package
-		$script" || return
-	cat "$work/arm64/tmp/skipped" >>"$work/skipped"
+		$script"
+	cat "$work/arm64/tmp/skipped" >>"$RAFTSIM_SKIPPED"
 }
 
-stage_servers() {
-	has_native "real servers" || return 0
-	source .ci/servers.sh
-	replay_servers
+# has_emulator fails, and notes a skipped check, if .ci/arm64 cannot run. With CI=true, it first tries to install what that needs.
+has_emulator() {
+	[ "${CI:-}" != true ] || hash qemu-system-aarch64 cpio 2>/dev/null || install_packages qemu-system-arm cpio || true
+	hash qemu-system-aarch64 cpio apt-get 2>/dev/null && grep -qs '^VERSION_CODENAME=bookworm' /etc/os-release && return
+	skip "real servers on arm64" "they need Debian 12 with qemu-system-arm and cpio"
+	return 1
 }
 
 # stage_packages runs the examples from Debian's packages. They must have only their known findings, and must repeat a run.
@@ -197,10 +257,18 @@ stage_findings() {
 	go run ./internal/dev/knownbugs replay
 }
 
-# stage_fixes shows that the releases with a fix do not have the known bugs of docs/evidence/findings.md.
+# parts_fixes prints SERVER@VERSION for the releases whose known bugs have a stored case.
+parts_fixes() {
+	awk -F'"' '
+		/^\[\[(bug|defect)\]\]/ { is_bug = /bug/ }
+		is_bug && /^version = / { version = $2 }
+		is_bug && /^case = / { split(FILENAME, folders, "/"); print folders[4] "@" version }' scenarios/hosted/examples/*/bugs.toml | sort -u
+}
+
+# stage_fixes [SERVER@VERSION] shows that the releases with a fix do not have the known bugs of docs/evidence/findings.md.
 stage_fixes() {
 	has_native "fixes of known bugs" || return 0
-	go run ./internal/dev/knownbugs check --similar "${RAFTSIM_BUGS_SIMILAR:-30}"
+	go run ./internal/dev/knownbugs check --similar "${RAFTSIM_BUGS_SIMILAR:-30}" "$@"
 }
 
 # stage_scripts runs each script and program of a finding against the real server. Each must show its defect.

@@ -47,7 +47,7 @@ can_isolate() {
 from_debian() {
 	dpkg --status "$@" &>/dev/null && return
 	grep -qsx ID=debian /etc/os-release || return
-	{ apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@"; } >/dev/null || exit
+	install_packages "$@" >/dev/null || exit
 }
 
 # has_new_node puts Node.js 22 into the PATH, unless that or a newer one is there. gitlab-ci-local needs it.

@@ -5,50 +5,46 @@
 #     user     as the user nobody, who downloads and compiles everything again; this needs root
 #
 # Each replay starts the real programs, and must have the digest and the verdict of the first run. The examples have open
-# findings, so a violation does not fail the stage. The first runs of etcd go on to show whether the memory of a worker grows.
+# findings, so a violation does not fail the stage. The part "memory" shows whether a worker of etcd grows.
 #
 # RAFTSIM_SERVERS="etcd nats" selects examples. RAFTSIM_SERVER_SEEDS is the number of seeds of each example, and
-# RAFTSIM_MEMORY_RUNS that of the first runs of etcd. Each is at most 1000.
+# RAFTSIM_MEMORY_RUNS that of the runs for memory. Each is at most 1000.
 
-seeds=${RAFTSIM_SERVER_SEEDS:-167} # 4 examples x 3 conditions x 167 are 2004 replays
+server_seeds=${RAFTSIM_SERVER_SEEDS:-167} # 4 examples x 3 conditions x 167 are 2004 replays
 memory_runs=${RAFTSIM_MEMORY_RUNS:-1000}
 memory_limit=1024 # MiB
 
-replay_servers() {
-	local name conditions=(busy folder) failed=0
-	build simrun
-	copy_examples "$work/folder"
-	if [ "$(id -u)" = 0 ] && command -v setpriv >/dev/null; then
-		conditions+=(user)
-		copy_examples "$work/user"
-		chmod a+x "$work"
-		chmod a+rx "$work/simrun"
-		chown -R nobody "$work/user"
-	else
-		skip "replays as another user" "they need root and setpriv"
-	fi
+parts_servers() {
+	local name
 	for name in ${RAFTSIM_SERVERS:-$(examples_in_go)}; do
-		unless_passed "servers-$name" replay_example "$name" "${conditions[@]}" || failed=1
+		printf '%s\n' "$name"/{busy,folder,user}
+		[ "$name" != etcd ] || echo etcd/memory
 	done
-	return "$failed"
+}
+
+# stage_servers EXAMPLE/CONDITION
+stage_servers() {
+	has_native "real servers" || return 0
+	if [ "${1#*/}" = user ] && ! { [ "$(id -u)" = 0 ] && command -v setpriv >/dev/null; }; then
+		skip "replays as another user" "they need root and setpriv"
+		return
+	fi
+	build simrun
+	if [ "$1" = etcd/memory ]; then with_memory; else replay_example "${1%/*}" "${1#*/}"; fi
 }
 
 # replay_example NAME CONDITION... makes the first runs of an example, and replays them under each condition.
 replay_example() {
 	local name=$1 condition equal failed=0
-	if [ "$name" = etcd ]; then
-		with_memory || failed=1
-	else
-		campaign "$name" scenarios/hosted "$work/out" "$seeds" >"$work/results.json" || return
-	fi
-	runs_of "$work/results.json" | sed -n "1,${seeds}p" >"$work/first" || return
+	campaign "$name" scenarios/hosted "$work/out" "$server_seeds" >"$work/results.json" || return
+	runs_of "$work/results.json" >"$work/first" || return
 	echo "    $name: $(wc -l <"$work/first") first runs, $(cut -d' ' -f3 "$work/first" | sort -u | wc -l) different digests, $(grep -c ' violation ' "$work/first") violations"
 	for condition in "${@:2}"; do
 		"replay_$condition" "$name" >"$work/results.json" || return
 		runs_of "$work/results.json" >"$work/again" || return
 		equal=$(grep -cxFf "$work/first" "$work/again") || true
-		echo "    $name, $condition: $equal of $seeds replays are equal"
-		if [ "$equal" != "$seeds" ]; then
+		echo "    $name, $condition: $equal of $server_seeds replays are equal"
+		if [ "$equal" != "$server_seeds" ]; then
 			diff "$work/first" "$work/again" | sed -n '1,20p' || true
 			failed=1
 		fi
@@ -60,7 +56,7 @@ replay_example() {
 examples_in_go() { grep -L '^binary = ' "${examples[@]/%//cluster.toml}" | xargs dirname | xargs basename -a; }
 
 copy_examples() {
-	mkdir "$1"
+	mkdir -p "$1"
 	cp -r scenarios/hosted/examples scenarios/hosted/simclient "$1"
 }
 
@@ -80,12 +76,13 @@ runs_of() {
 		awk -F'"' '{ print $4, $8, $(NF - 1) }'
 }
 
-replay_folder() { (cd "$work/folder" && campaign "$1" . out "$seeds"); }
+replay_folder() (copy_examples "$work/folder" && cd "$work/folder" && campaign "$1" . out "$server_seeds")
 
 replay_user() (
+	copy_examples "$work/user" && chown -R nobody "$work/user" && chmod a+rx "$work" "$work/simrun" || return
 	before=(setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups
 		env -u GOCACHE -u GOMODCACHE -u GOPATH -u GOENV -u XDG_CACHE_HOME -u XDG_CONFIG_HOME -u TMPDIR HOME="$work/user" GOPROXY="$(go env GOPROXY)")
-	cd "$work/user" && campaign "$1" . out "$seeds"
+	cd "$work/user" && campaign "$1" . out "$server_seeds"
 )
 
 # The busy threads are nice, so they interrupt the runs and take only a fifth of the time.
@@ -94,22 +91,22 @@ replay_busy() (
 	before=(taskset -c "$cpu")
 	trap 'kill $(jobs -p)' EXIT
 	for _ in 1 2; do "${before[@]}" nice -n 10 sh -c 'while :; do :; done' >/dev/null & done
-	campaign "$1" scenarios/hosted "$work/out" "$seeds" --workers 1
+	campaign "$1" scenarios/hosted "$work/out" "$server_seeds" --workers 1
 )
 
-# with_memory makes the first runs of etcd on one worker. Four times a second it adds up the resident memory of the worker and its
+# with_memory makes runs of etcd on one worker. Four times a second it adds up the resident memory of the worker and its
 # guests; so pages that they share count more than once. It compares the peaks of the first and the last fifth of these samples.
 with_memory() {
-	local runs=$((memory_runs > seeds ? memory_runs : seeds)) job
+	local job
 	local before=(sh -c 'echo $$ >"$0" && exec "$@"' "$work/pid")
-	campaign etcd scenarios/hosted "$work/out" "$runs" --workers 1 >"$work/results.json" &
+	campaign etcd scenarios/hosted "$work/out" "$memory_runs" --workers 1 >"$work/results.json" &
 	job=$!
 	while sleep 0.25 && kill -0 "$job" 2>/dev/null; do
 		[ ! -s "$work/pid" ] || ps -o rss=,comm= -p "$(<"$work/pid")" --ppid "$(<"$work/pid")" |
 			awk '{ sum += $1 } $2 == "guest" { guests++ } END { if (guests) print int(sum / 1024) }'
 	done >"$work/memory"
 	wait "$job" || return
-	awk -v runs="$runs" -v limit="$memory_limit" '
+	awk -v runs="$memory_runs" -v limit="$memory_limit" '
 		function peak(from, to, most) { for (; from <= to; from++) if (mib[from] > most) most = mib[from]; return most }
 		{ mib[NR] = $1 }
 		END {

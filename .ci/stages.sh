@@ -1,14 +1,17 @@
 # What .ci/run, .ci/prerelease and .ci/nightly share. They read this file in the root of the repository.
 #
 # The stage NAME is the function stage_NAME. Each stage runs in a shell of its own, and ends at its first command that fails.
-# It must not depend on other stages, because a user can select it alone.
+# It must not depend on other stages, because a user can select it alone. It has the empty folder $work.
+# The name NAME/PART gives the function the argument PART.
 
 export GOFLAGS="${GOFLAGS:-} -buildvcs=false" # a checkout that belongs to another user has no readable VCS status
 export GOWORK=off                             # a go.work above this folder does not name these modules
 unset $(git rev-parse --local-env-vars 2>/dev/null) # a git hook sets GIT_DIR, which would select its repository in every folder
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-export RAFTSIM_SKIPPED=$work/skipped # tests add to it too: see testlevel.NoteSkipped
+common=$(mktemp -d)                                 # a folder for all stages
+trap 'rm -rf "$common"' EXIT
+
+# The released commits, the oldest first. Code written for their exported API must still compile.
+released=(fef286834501 ab1da8a53954 42a42530822a 2b2c81b5edf0 7ad81bb77171 57fe1b96d9b9 a7cda2a88589)
 
 # The folders of the modules that have packages. Each has the path raftsim/FOLDER, except the example docs/counter.
 modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted scenarios/hosted/hashicorp scenarios/hosted/simclient internal/command/cifiles/nights docs/counter)
@@ -16,6 +19,7 @@ examples=($(dirname scenarios/hosted/examples/*/go.mod)) # modules whose servers
 
 passes= # the folder with a file for each stage that has passed; empty if the script remembers nothing
 checked_commit=
+at_once=1 # the number of stages that run side by side; above 1, a stage prints its output when it ends
 
 # remember_passes SCRIPT lets run_stages leave out the stages that have passed for this commit, with this Go.
 remember_passes() {
@@ -32,7 +36,7 @@ is_checked_commit() { [ "$(git rev-parse HEAD)" = "$checked_commit" ] && [ -z "$
 
 # run_stages [NAME...] runs the named stages, or all in $stages, also after one has failed. It ends with a table.
 run_stages() {
-	local name code skips result failed=() interrupted='' TIMEFORMAT='%0R %0U %0S'
+	local name failed interrupted=''
 	for name in "$@"; do
 		if [[ " ${stages[*]} " != *" $name "* || $name == *" "* ]]; then
 			echo "$0: there is no stage \"$name\". The stages are: ${stages[*]}" >&2
@@ -42,92 +46,108 @@ run_stages() {
 	[ $# -gt 0 ] || set -- "${stages[@]}"
 
 	echo "$(go version), $(getconf _NPROCESSORS_ONLN 2>/dev/null || echo '?') cores"
-	touch "$work/skipped"
-	trap 'interrupted=1' INT TERM
+	touch "$common"/{table,skipped}
+	trap 'interrupted=1; end_jobs' INT TERM
 	for name in "$@"; do
+		wait_for_fewer_jobs "$at_once"
+		[ -z "$passes" ] || is_checked_commit || interrupted=1
 		if [ -n "$passes" ] && [ -e "$passes/$name" ]; then
-			echo "$name 0 0 0 passed earlier" >>"$work/table"
-			continue
+			echo "$name 0 0 0 passed earlier" >>"$common/table"
 		elif [ -n "$interrupted" ]; then
-			echo "$name 0 0 0 not run" >>"$work/table"
-			failed+=("$name")
-			continue
-		fi
-		echo "--- $name"
-		skips=$(wc -l <"$work/skipped")
-		set +e # in a condition, the shell would ignore set -e in the whole stage
-		{ time run_stage "$name" 2>&3 3>&-; } 3>&2 2>"$work/time"
-		code=$?
-		set -e
-		if [ -n "$interrupted" ]; then
-			result="FAILED: ended by a signal or the time limit"
-		elif [ -n "$passes" ] && ! is_checked_commit; then
-			result="FAILED: the checkout has changed"
-			interrupted=1
-		elif [ "$code" -ne 0 ]; then
-			result="FAILED with exit code $code"
-		elif has_skipped; then
-			result="skipped a check"
+			echo "$name 0 0 0 not run" >>"$common/table"
+		elif [ "$at_once" = 1 ]; then
+			check_stage "$name"
 		else
-			result=passed
-			[ -z "$passes" ] || touch "$passes/$name"
+			start_stage "$name"
 		fi
-		[[ $result != FAILED* ]] || failed+=("$name")
-		echo "    $result"
-		echo "$name $(tail -n 1 "$work/time") $result" >>"$work/table"
 	done
+	wait_for_fewer_jobs 1
 
-	print_table <"$work/table"
-	uniq "$work/skipped"
-	if [ ${#failed[@]} -gt 0 ]; then
-		echo "FAILED after ${SECONDS}s. To repeat: $0 ${failed[*]}"
+	print_table <"$common/table"
+	uniq "$common/skipped"
+	failed=$(printf '%s\n' "$@" | grep -vxFf <(awk '$5 == "passed" || $5 == "skipped" { print $1 }' "$common/table") | paste -sd' ' -) || true
+	if [ -n "$failed" ]; then
+		echo "FAILED after ${SECONDS}s. To repeat: $0 $failed"
 		exit 1
-	elif [ -n "$passes" ] && [ -s "$work/skipped" ]; then
+	elif [ -n "$passes" ] && [ -s "$common/skipped" ]; then
 		echo "INCOMPLETE after ${SECONDS}s: install what the skipped checks need, and run $0 again"
 		exit 3
 	fi
 	echo "PASSED in ${SECONDS}s"
 }
 
+# check_stage NAME runs a stage, and adds its line to the table.
+check_stage() {
+	local name=$1 code result work TIMEFORMAT='%0R %0U %0S'
+	work=$(mktemp -d)
+	export RAFTSIM_SKIPPED=$work/skipped # tests add to it too: see testlevel.NoteSkipped
+	touch "$RAFTSIM_SKIPPED"
+	echo "--- $name"
+	set +e # in a condition, the shell would ignore set -e in the whole stage
+	{ time run_stage "$name" 2>&3 3>&-; } 3>&2 2>"$work/time"
+	code=$?
+	set -e
+	if [ -n "$interrupted" ]; then
+		result="FAILED: ended by a signal or the time limit"
+	elif [ -n "$passes" ] && ! is_checked_commit; then
+		result="FAILED: the checkout has changed"
+	elif [ "$code" -ne 0 ]; then
+		result="FAILED with exit code $code"
+	elif [ -s "$RAFTSIM_SKIPPED" ]; then
+		result="skipped a check"
+	else
+		result=passed
+		[ -z "$passes" ] || touch "$passes/$name"
+	fi
+	echo "    $result"
+	echo "$name $(tail -n 1 "$work/time") $result" >>"$common/table"
+	cat "$RAFTSIM_SKIPPED" >>"$common/skipped"
+	rm -rf "$work" || true # an interrupted program may still write there
+}
+
 run_stage() (
 	set -e
-	"stage_$1"
+	if [[ $1 == */* ]]; then "stage_${1%%/*}" "${1#*/}"; else "stage_$1"; fi
 )
+
+# start_stage NAME runs check_stage as a job. Job control gives the job a process group, and keeps its programs from ignoring SIGINT.
+start_stage() {
+	local log=$common/${1//\//-}.log
+	echo "$1 has begun; its output goes to $log"
+	set -m
+	(
+		trap 'interrupted=1' INT TERM
+		check_stage "$1" &>"$log"
+		cat "$log"
+	) </dev/null &
+	set +m
+}
+
+wait_for_fewer_jobs() { while [ "$(jobs -pr | wc -l)" -ge "$1" ]; do wait -n || true; done; }
+
+end_jobs() {
+	local job
+	for job in $(jobs -pr); do kill -TERM -- "-$job" || true; done
+}
 
 # print_table reads a line for each stage: its name, its real, user and system seconds, and its result.
 print_table() {
-	local row='%-12s %7s %7s  %s\n' name real user system result all_real=0 all_cpu=0
-	printf "\n$row" stage real CPU result
+	local row='%7s %7s  %-12s  %s\n' name real user system result all_cpu=0
+	printf "\n$row" real CPU stage result
 	while read -r name real user system result; do
-		printf "$row" "$name" "${real}s" "$((user + system))s" "$result"
-		all_real=$((all_real + real))
+		printf "$row" "${real}s" "$((user + system))s" "$name" "$result"
 		all_cpu=$((all_cpu + user + system))
 	done
-	printf "$row" total "${all_real}s" "${all_cpu}s" ""
+	printf "$row" "${SECONDS}s" "${all_cpu}s" total ""
 }
 
 # skip WHAT WHY notes a check that this machine cannot make. The summary repeats it.
-skip() { echo "SKIPPED $1: $2" | tee -a "$work/skipped"; }
+skip() { echo "SKIPPED $1: $2" | tee -a "$RAFTSIM_SKIPPED"; }
 
-# has_skipped tells whether the current stage has skipped a check. $skips is the number of those before it.
-has_skipped() { [ "$(wc -l <"$work/skipped")" != "$skips" ]; }
-
-# unless_passed PART COMMAND... runs a part of a long stage. If the script remembers passes, it remembers this part too.
-# The shell ignores set -e in COMMAND, so a function must return each failure itself.
-unless_passed() {
-	local passed=${passes:+$passes/${1//\//:}}
-	[ ! -e "$passed" ] || return 0
-	"${@:2}" || return 1
-	# If the stage has skipped a check, that check may belong to this part.
-	if [ -n "$passed" ] && ! has_skipped && is_checked_commit; then touch "$passed"; fi
-}
-
-# on_each_core NAME FUNCTION [ARGUMENT...] reads the parts of a stage from its input, and calls the function with each as its last argument.
-# It makes one call at a time on each core, also after one has failed. The script remembers a pass as NAME-PART.
+# on_each_core FUNCTION [ARGUMENT...] calls the function with each line of its input as the last argument. It makes one call at a time
+# on each core, also after one has failed.
 on_each_core() {
-	local definitions
-	definitions=$(declare -p test_limit work passes checked_commit skips && declare -f "$2" unless_passed is_checked_commit has_skipped)
-	xargs -I {} -P "$(getconf _NPROCESSORS_ONLN)" "$BASH" -c "$definitions"'; unless_passed "$@"' bash "$1-{}" "${@:2}" {}
+	xargs -I {} -P "$(getconf _NPROCESSORS_ONLN)" "$BASH" -c "$(declare -p test_limit && declare -f "$1")"'; "$@" || exit 1' bash "$@" {}
 }
 
 # in_modules COMMAND... runs a command in each folder of $modules, also after it has failed in one.
@@ -148,26 +168,6 @@ as_full() { RAFTSIM_FULL=1 RAFTSIM_NIGHTLY=0 RAPID_SEED=1073741824 "$@"; }
 
 # full_tests ARGUMENT... runs these tests. Go's cache of results would not notice a change in a program that a test builds.
 full_tests() { as_full go test -count=1 -vet=off -timeout="$test_limit" "$@"; }
-
-# in_processes PACKAGE [TEST] runs each test of a package, except TEST, in a process of its own, one on each core. It is for tests that
-# change the folder of their process, or that take long. All use one binary, so they share the programs that it keeps in the user's cache.
-in_processes() {
-	local binary=$work/${1##*/}.test names
-	go test -c -vet=off -o "$binary" "$1"
-	cd "$1"
-	names=$("$binary" -test.list '^(Test|Example|Fuzz)' | grep . | grep -vxF "${2:-}")
-	on_each_core "${binary##*/}" test_in_process "$binary" <<<"$names"
-	echo "    $(wc -w <<<"$names") tests of $1"
-}
-
-test_in_process() {
-	local binary=$1 name=$2 output
-	if ! output=$("$binary" -test.paniconexit0 -test.timeout="$test_limit" -test.run="^$name\$" 2>&1); then
-		printf 'FAIL %s\n%s\n' "$name" "$output"
-		return 1
-	fi
-	[ "$SECONDS" -lt 30 ] || echo "    $name took ${SECONDS}s"
-}
 
 # has_browser fails, and notes a skipped check, if the tests cannot open pages. With CI=true, it first tries to install Chromium.
 has_browser() {
@@ -205,8 +205,8 @@ has_python_linters() {
 
 install_packages() {
 	[ "$(id -u)" = 0 ] && grep -qsx ID=debian /etc/os-release || return
-	apt-get update
-	DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@"
+	flock /etc/apt apt-get update && # two stages may run side by side
+		DEBIAN_FRONTEND=noninteractive flock /etc/apt apt-get install --yes --no-install-recommends "$@"
 }
 
 # has_native WHAT fails, and notes a skipped check, if real servers cannot run here.

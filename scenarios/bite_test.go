@@ -231,7 +231,7 @@ func TestEveryFaultBites(t *testing.T) {
 	tried := make(map[string]bool)
 	for _, b := range bites() {
 		name, _, _ := strings.Cut(b.fault, " ")
-		if tried[name] && !testlevel.Full() { // go test tries one line of each kind of fault
+		if tried[name] && !testlevel.Full(t) { // go test tries one line of each kind of fault
 			continue
 		}
 		b.brief = tried[name] && !testlevel.Long() // RAFTSIM_FULL=1 makes all runs for that line only

@@ -90,6 +90,9 @@ func TestGridOfFailingTests(t *testing.T) {
 	const sampleOdds = 53 // a prime, so that the sample has each mode, failure and slot
 	odds, cells, tried := testlevel.Size(sampleOdds, 1), 0, 0
 	for _, mode := range gridModes {
+		if !testlevel.InPart(t, mode.layout+" "+mode.flags) {
+			continue
+		}
 		mode.run(t, cli.ExitPass, "", [2]string{}, "ok    mine", "tests run to their end: ")
 		for _, known := range gridFailures {
 			for slot := range 2 {

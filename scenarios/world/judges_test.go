@@ -120,7 +120,7 @@ var complete = server.AllAbilities()
 // the core breaks.
 func TestWrongCoresAreFoundOut(t *testing.T) {
 	for i, w := range buggyCoreCases() {
-		if !testlevel.Full() && i%3 != 0 {
+		if !testlevel.Full(t) && i%3 != 0 {
 			continue
 		}
 		t.Run(w.name, func(t *testing.T) {

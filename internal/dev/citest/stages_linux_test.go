@@ -2,6 +2,7 @@
 package citest
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -59,59 +60,63 @@ func TestChecksGoOnAfterAnInterruption(t *testing.T) {
 		{name: "passed"},
 		{name: "next commit", before: commit, ran: "first second third"},
 	} {
-		shell := exec.Command("bash", "-c", step.before+"\n"+script)
-		shell.Dir = folder
-		shell.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + os.Getenv("HOME"), "GIT_CONFIG_GLOBAL=/dev/null", "STAGES=" + stages, "SECOND=" + step.second}
-		output, _ := shell.CombinedOutput()
+		output, code := bash(folder, step.before+"\n"+script, "STAGES="+stages, "SECOND="+step.second)
 		var ran []string
-		for line := range strings.Lines(string(output)) {
+		for line := range strings.Lines(output) {
 			if name, ok := strings.CutPrefix(strings.TrimSpace(line), "ran "); ok {
 				ran = append(ran, name)
 			}
 		}
-		if code := shell.ProcessState.ExitCode(); code != step.code || strings.Join(ran, " ") != step.ran {
+		if code != step.code || strings.Join(ran, " ") != step.ran {
 			t.Fatalf("%s: exit code %d, want %d after the stages %q:\n%s", step.name, code, step.code, step.ran, output)
 		}
 	}
 }
 
-// fakeGo stands for the go command. Its test binary has three tests. Each logs its name, and the one in $FAILS fails.
-const fakeGo = `go() {
-	[ "$1" = test ] || return 0
-	printf '%s\n' '#!/bin/sh' '[ "$1" != -test.list ] || { printf "TestA\nTestB\nTestC\n"; exit; }' \
-		'name=$(echo "${3#*=}" | tr -d ^$); echo "$name" >>"$LOG"; [ "$name" != "$FAILS" ]' >"$5"
-	chmod +x "$5"
-}
-`
-
-func TestALongStageGoesOnWithItsOtherTests(t *testing.T) {
-	stages := stagesFile(t)
-	const script = `set -euo pipefail; source "$STAGES"; test_limit=1m; stages=(first long)
-		stage_first() { [ "$FAILS" != TestA ] || skip it because; }
-		stage_long() { [ "$FAILS" != skip ] || skip it because; in_processes . TestC; }
-		remember_passes test; run_stages`
-	folder := t.TempDir()
-	for _, step := range []struct {
-		name, before, fails, ran string
-		code                     int
-	}{
-		{name: "failing", before: "git init -q; " + commit, fails: "TestB", ran: "TestA TestB", code: 1},
-		{name: "still failing", fails: "TestB", ran: "TestB", code: 1},
-		{name: "passing", ran: "TestB"},
-		{name: "next commit, with a skipped check", before: commit, fails: "skip", ran: "TestA TestB", code: 3},
-		{name: "without it", ran: "TestA TestB"},
-		{name: "next commit, with a skipped check in an earlier stage", before: commit, fails: "TestA", ran: "TestA TestB", code: 1},
-		{name: "after that", ran: "TestA"},
+// Each of the first two stages waits for the other, so they pass only side by side.
+func TestStagesRunSideBySide(t *testing.T) {
+	const script = `set -euo pipefail; source "$STAGES"; stages=(a b c d); at_once=2
+		meet() { touch "$1"; timeout 60 sh -c "until [ -e $2 ]; do sleep 0.01; done"; }
+		stage_a() { meet a b; skip it because; }
+		stage_b() { meet b a; }
+		stage_c() { false; true; }
+		stage_d() { eval "$LAST"; }
+		run_stages`
+	for last, want := range map[string][]string{
+		"true":               {"a skipped a check", "b passed", "c FAILED with exit code 1", "d passed", "To repeat: bash c |"},
+		"kill $$; sleep 600": {"d FAILED: ended by a signal"},
 	} {
-		log := filepath.Join(t.TempDir(), "log")
-		shell := exec.Command("bash", "-c", step.before+"\n"+fakeGo+script)
-		shell.Dir = folder
-		shell.Env = []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_GLOBAL=/dev/null", "STAGES=" + stages, "LOG=" + log, "FAILS=" + step.fails}
-		output, _ := shell.CombinedOutput()
-		names, _ := os.ReadFile(log)
-		ran := strings.Join(slices.Sorted(strings.FieldsSeq(string(names))), " ")
-		if code := shell.ProcessState.ExitCode(); code != step.code || ran != step.ran {
-			t.Fatalf("%s: exit code %d after %q, want %d after %q:\n%s", step.name, code, ran, step.code, step.ran, output)
+		output, code := bash(t.TempDir(), script, "STAGES="+stagesFile(t), "LAST="+last)
+		words := strings.Join(strings.Fields(output), " ") + " |"
+		for _, part := range want {
+			if code != 1 || !strings.Contains(words, part) {
+				t.Errorf("exit code %d, want 1 and %q:\n%s", code, part, output)
+			}
 		}
 	}
+}
+
+// A test that has asked for the level must run again with RAFTSIM_FULL=1, and no other test.
+func TestOnlyTestsThatWereLeftOutRunAgain(t *testing.T) {
+	if os.Getenv("AS_SAMPLE") != "" {
+		t.Run("subtest", func(t *testing.T) { testlevel.Costly(t, "is a sample") })
+		return
+	}
+	list := filepath.Join(t.TempDir(), "list")
+	for level, want := range map[string]string{"0": t.Name() + "\n", "1": ""} {
+		script := fmt.Sprintf(`: >"$RAFTSIM_LEFT_OUT"; %q -test.run '^%s$' >/dev/null; cat "$RAFTSIM_LEFT_OUT"`, os.Args[0], t.Name())
+		if got, _ := bash(".", script, "AS_SAMPLE=1", "RAFTSIM_LEFT_OUT="+list, "RAFTSIM_FULL="+level); got != want {
+			t.Errorf("with RAFTSIM_FULL=%s the list has %q, want %q", level, got, want)
+		}
+	}
+}
+
+// bash runs a script in a folder. It gets these variables, and none that selects a level or a repository.
+func bash(folder, script string, variables ...string) (output string, code int) {
+	shell := exec.Command("bash", "-c", script)
+	shell.Dir = folder
+	shell.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "RAFTSIM_") || strings.HasPrefix(v, "GIT_") })
+	shell.Env = append(append(shell.Env, "GIT_CONFIG_GLOBAL=/dev/null"), variables...)
+	text, _ := shell.CombinedOutput() // after a failed start, the code is -1
+	return string(text), shell.ProcessState.ExitCode()
 }

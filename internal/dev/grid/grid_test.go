@@ -22,6 +22,9 @@ func TestGrid(t *testing.T) {
 	buildsServers(t)
 	lists := map[string]*knownList{} // by setup and model
 	for _, c := range cells() {
+		if !testlevel.InPart(t, c.name) { // the cells of one setup share their known lists
+			continue
+		}
 		list := cmp.Or(lists[c.name+c.model()], new(knownList))
 		lists[c.name+c.model()] = list
 		t.Run(c.bug.name+"/"+c.name, func(t *testing.T) {

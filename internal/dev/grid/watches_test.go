@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 const eventFields = "event_key = 'Key'\nevent_value = 'Value'\nevent_position = 'Revision'"
@@ -28,6 +29,9 @@ func TestWatches(t *testing.T) {
 		"Go":             {workload: watching("", "").workload + watchesFromGo},
 		"Go by key":      {workload: "positions = 'key'\nunjudged = { compact = 1 }" + watchesFromGo, env: "ONE_KEY"},
 	} {
+		if !testlevel.InPart(t, name) {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			p.mustPass(t, "watch event")
 			p.mustFail(t, "watch-drops-delete", "LIN/wrong-watch: a watch missed a delete")

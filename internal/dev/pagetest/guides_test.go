@@ -76,7 +76,7 @@ func TestCommandsOfTheGuides(t *testing.T) {
 		g := guides[name]
 		t.Run(filepath.Base(name), func(t *testing.T) {
 			if !g.isShort && !testlevel.Long() {
-				t.Skip(".ci/nightly follows this page")
+				t.Skip(".ci/nightly manual follows this page")
 			}
 			if _, err := exec.LookPath(cmp.Or(g.needs, "bash")); err != nil {
 				testlevel.Lacks(t, err.Error())

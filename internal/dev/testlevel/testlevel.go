@@ -2,22 +2,33 @@
 //
 //	go test            the short forms, without the tests that build programs or drive a browser
 //	RAFTSIM_FULL=1     the short forms of all tests: .ci/run
-//	RAFTSIM_NIGHTLY=1  the long forms of all tests: .ci/prerelease and .ci/nightly
+//	RAFTSIM_NIGHTLY=1  the long forms of all tests: .ci/nightly
 package testlevel
 
 import (
 	"fmt"
+	"hash/crc32"
 	"os"
+	"strings"
 	"testing"
 )
 
-// Full reports whether the costly tests run too. They do if RAFTSIM_FULL is 1, or if [Long].
-func Full() bool { return os.Getenv("RAFTSIM_FULL") == "1" || Long() }
+// Full reports whether the test makes its costly checks too. It does if RAFTSIM_FULL is 1, or if [Long].
+// Otherwise its name goes into the file RAFTSIM_LEFT_OUT, from which .ci/run takes the tests that it must run again.
+func Full(t testing.TB) bool {
+	t.Helper()
+	if os.Getenv("RAFTSIM_FULL") == "1" || Long() {
+		return true
+	}
+	test, _, _ := strings.Cut(t.Name(), "/")
+	addLine(t, os.Getenv("RAFTSIM_LEFT_OUT"), test)
+	return false
+}
 
 // Costly skips the test unless [Full], and also with -short. The reason completes "this test", as in "builds programs".
 func Costly(t testing.TB, reason string) {
 	t.Helper()
-	if !Full() || testing.Short() {
+	if !Full(t) || testing.Short() {
 		t.Skipf("this test %s: RAFTSIM_FULL=1 go test runs it", reason)
 	}
 }
@@ -33,7 +44,12 @@ func Lacks(t testing.TB, why string) {
 // count as passed. They name a file in RAFTSIM_SKIPPED.
 func NoteSkipped(t testing.TB, why string) {
 	t.Helper()
-	path := os.Getenv("RAFTSIM_SKIPPED")
+	addLine(t, os.Getenv("RAFTSIM_SKIPPED"), fmt.Sprintf("SKIPPED %s: %s", t.Name(), why))
+}
+
+// addLine appends to a file, unless the path is "".
+func addLine(t testing.TB, path, line string) {
+	t.Helper()
 	if path == "" {
 		return
 	}
@@ -42,7 +58,7 @@ func NoteSkipped(t testing.TB, why string) {
 		t.Fatal(err)
 	}
 	defer file.Close()
-	if _, err := fmt.Fprintf(file, "SKIPPED %s: %s\n", t.Name(), why); err != nil {
+	if _, err := file.WriteString(line + "\n"); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -56,4 +72,20 @@ func Size(short, long int) int {
 		return long
 	}
 	return short
+}
+
+// InPart reports whether a long test makes its case with this name. With RAFTSIM_PART=2-of-10, it makes about a tenth of them, and
+// without that variable all. The name alone decides the part, so a new case moves no other one, and a failed part keeps its failure.
+func InPart(t testing.TB, name string) bool {
+	t.Helper()
+	text := os.Getenv("RAFTSIM_PART")
+	if text == "" {
+		return true
+	}
+	var part, parts uint32
+	_, err := fmt.Sscanf(text, "%d-of-%d", &part, &parts)
+	if err != nil || part < 1 || part > parts {
+		t.Fatalf("RAFTSIM_PART is %q, and must be like 2-of-10", text)
+	}
+	return crc32.ChecksumIEEE([]byte(name))%parts == part-1
 }

@@ -1,0 +1,88 @@
+package citest
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/internal/dev/testlevel"
+)
+
+// smallChecks replaces .ci/checks.sh. Each piece logs its name and seed, and then runs the script of its name, if the commit has one.
+const smallChecks = `source .ci/stages.sh
+released=("$(git rev-list --max-parents=0 HEAD)")
+commit_checks=(quick) night_checks=(one)
+pieces_of() { printf 'one/%s\n' a b c; }
+stage_one() { echo "$1 $RAPID_SEED" >>"$LOG"; [ ! -e "$1" ] || source "./$1"; }
+stage_quick() { :; }
+`
+
+// smallProject returns a repository with the real scripts and smallChecks.
+func smallProject(t *testing.T) string {
+	folder := t.TempDir()
+	script := `git init -q && cp -r "$CI_FOLDER" . && printf %s "$CHECKS" >.ci/checks.sh && git add . && ` + commit
+	if output, code := bash(folder, script, "CI_FOLDER="+filepath.Dir(stagesFile(t)), "CHECKS="+smallChecks); code != 0 {
+		t.Fatal(output)
+	}
+	return folder
+}
+
+func TestNightsKeepTheirResultsAcrossCommits(t *testing.T) {
+	testlevel.Costly(t, "makes many small nights")
+	folder, state := smallProject(t), t.TempDir()
+	const (
+		night   = "exec .ci/nightly --time 1h"
+		release = ".ci/prerelease night"
+		save    = "; git add -A; " + commit + "; "
+		// ages dates the results of a, b and c to the years 2003, 2001 and 2002.
+		ages = `sed -i -E -e '/^one.a/s/ 2...-/ 2003-/' -e '/^one.b/s/ 2...-/ 2001-/' -e '/^one.c/s/ 2...-/ 2002-/' "$RAFTSIM_NIGHT/results.txt"; `
+	)
+	failedSeed := ""
+	for _, step := range []struct {
+		name, script, ran string
+		code              int
+		shows             string // a regular expression
+	}{
+		{name: "no night yet", script: release, shows: `3 of 3 pieces have not passed since the release \w+:\s+one/a one/b one/c`},
+		{name: "a pass on the release itself", script: night + " one/c", ran: "c", shows: "3 of 3 pieces"},
+		{name: "interrupted", script: "echo 'kill $NIGHT; sleep 600' >b" + save + "export NIGHT=$$; " + night, ran: "a b", code: 130},
+		{name: "after it", script: release, shows: `2 of 3 pieces .*\s+one/b one/c`},
+		{name: "a piece that never ran comes first", script: "echo false >b" + save + night + " one/c one/b", ran: "b c", code: 1},
+		{name: "a failure stops a release", script: "rm b" + save + release, code: 1, shows: `FAILED on \w+: one/b\s+to repeat it here: RAPID_SEED=\d+`},
+		{name: "a skip is no pass", script: "echo 'skip it because' >b" + save + night + " one/b", ran: "b", code: 1, shows: "SKIPPED it"},
+		{name: "changes without a commit are not tested", script: "rm b; " + night + " one/b", ran: "b", code: 1},
+		{name: "the failed piece comes first", script: "true" + save + ages + `sed -i s/2001-/2009-/ "$RAFTSIM_NIGHT/results.txt"; ` + night, ran: "b c a"},
+		{name: "all have passed", script: release, shows: "0 of 3 pieces"},
+		{name: "the time ends a night", script: "echo 'sleep 1' >b" + save + ages + ".ci/nightly --time 1s", ran: "b"},
+		{
+			name:   "each piece gets the newest commit",
+			script: `echo "(cd '$PWD' && echo false >a && git add a && ` + commit + `)" >c` + save + night, ran: "c a b", code: 1, shows: `FAILED on \w+: one/a`,
+		},
+		{name: "a corrupt line", script: `sed -i 's/ failed / faild /' "$RAFTSIM_NIGHT/results.txt"; ` + release, code: 1, shows: `results.txt:1: a piece must have`},
+		{name: "a night keeps that line", script: night, code: 2, shows: `results.txt:1: a piece must have`},
+		{name: "no time", script: ".ci/nightly --time 8", code: 2, shows: "such as 90m"},
+	} {
+		log := filepath.Join(t.TempDir(), "log")
+		output, code := bash(folder, step.script, "RAFTSIM_NIGHT="+state, "LOG="+log)
+		text, _ := os.ReadFile(log) // it is missing if no piece ran
+		var ran []string
+		for line := range strings.Lines(string(text)) {
+			piece, seed, _ := strings.Cut(strings.TrimSpace(line), " ")
+			ran = append(ran, piece)
+			if piece == "b" && failedSeed != "" && seed != failedSeed {
+				t.Errorf("%s: the failed piece has the seed %s, want %s", step.name, seed, failedSeed)
+			}
+		}
+		if code != step.code || !slices.Equal(ran, strings.Fields(step.ran)) || !regexp.MustCompile(step.shows).MatchString(output) {
+			t.Fatalf("%s: exit code %d after %q, want %d after %q, and %q:\n%s", step.name, code, ran, step.code, step.ran, step.shows, output)
+		}
+		results, _ := os.ReadFile(filepath.Join(state, "results.txt")) // it is missing before the first night
+		failedSeed = ""
+		if match := regexp.MustCompile(`one/b failed \w+ (\d+)`).FindSubmatch(results); match != nil {
+			failedSeed = string(match[1])
+		}
+	}
+}

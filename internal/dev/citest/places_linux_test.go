@@ -1,0 +1,208 @@
+package citest
+
+// The release check and the pieces of the night must together make each check, and make it once.
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/BurntSushi/toml"
+
+	"raftsim/internal/dev/testlevel"
+)
+
+const root = "../../.."
+
+// places has each stage of .ci/prerelease at commit a7cda2a8, and the stages that make its checks now.
+var places = map[string]struct{ commit, night string }{
+	"run": {commit: "run"}, "cross": {commit: "cross"}, "release": {commit: "release"}, "findings": {commit: "findings"},
+	"32bit": {commit: "32bit"}, "wasm": {commit: "wasm"}, "race": {commit: "race"}, "gotools": {commit: "gotools"}, "cifiles": {commit: "cifiles"},
+	"full":     {commit: "run pages hashicorp", night: "manual"},
+	"command":  {commit: "run", night: "command"},
+	"manual":   {commit: "run pages", night: "manual"},
+	"servers":  {commit: "replays", night: "servers"},
+	"packages": {commit: "debian", night: "packages"},
+	"arm64":    {commit: "emulated", night: "arm64"},
+	"test":     {night: "test"}, "promises": {night: "promises"}, "grid": {night: "grid"}, "kill": {night: "kill"}, "ext4": {night: "ext4"},
+	"scripts": {night: "scripts"}, "bench": {night: "bench"}, "fixes": {night: "fixes"},
+	"slurm": {night: "slurm"}, "gitlab": {night: "gitlab"}, "kubernetes": {night: "kubernetes"},
+}
+
+// words returns the output of a script that runs in the repository.
+func words(t *testing.T, script string, variables ...string) []string {
+	t.Helper()
+	stagesFile(t)
+	output, code := bash(root, script, variables...)
+	if code != 0 {
+		t.Fatalf("%s: exit code %d:\n%s", script, code, output)
+	}
+	return strings.Fields(output)
+}
+
+func TestEachStageOfTheOldReleaseCheckHasAPlace(t *testing.T) {
+	const stagesOf = `eval "$(sed -e '/^cd /d' -e '/^remember_passes /,$d' -e '/^case /,$d' .ci/%s)"; for name in "${stages[@]}"; do declare -F "stage_${name%%%%/*}"; done`
+	onCommit, nightly := words(t, fmt.Sprintf(stagesOf, "prerelease")), words(t, fmt.Sprintf(stagesOf, "nightly"))
+	atNight := words(t, ".ci/nightly --list | cut -d/ -f1")
+	for old, place := range places {
+		for name := range strings.FieldsSeq(place.commit) {
+			if !slices.Contains(onCommit, "stage_"+name) {
+				t.Errorf("%s: .ci/prerelease has no stage %s", old, name)
+			}
+		}
+		if place.night != "" && !slices.Contains(atNight, place.night) {
+			t.Errorf("%s: the night has no piece of %s", old, place.night)
+		}
+		if old != "run" && !slices.Contains(nightly, "stage_"+old) {
+			t.Errorf(".ci/nightly has lost the name %s", old)
+		}
+	}
+}
+
+// call is what a stage asks of go test.
+type call struct{ folder, run, skip, part string }
+
+// callsOf runs stages with a go command that only logs its tests.
+func callsOf(t *testing.T, stages string) (all []call) {
+	bin := t.TempDir()
+	const fake = `#!/bin/bash
+		if [ "$1" = list ]; then # each part of the stage test lists each module
+			kept=$BIN/${PWD//\//-}
+			[ -e "$kept" ] || PATH=${PATH#*:} go "$@" >"$kept" || exit
+			exec cat "$kept"
+		fi
+		[ "$1" = test ] || PATH=${PATH#*:} exec go "$@"
+		while [ $# -gt 0 ]; do
+			case $1 in -C) folder=$2 ;; ./*) folder=${1#./} ;; -run) run=$2 ;; -skip) skip=$2 ;; esac
+			shift
+		done
+		echo "$folder,$run,$skip,$RAFTSIM_PART" >>"$LOG"`
+	check(t, os.WriteFile(filepath.Join(bin, "go"), []byte(fake), 0o755))
+	script := `PATH=$BIN:$PATH; .ci/nightly ` + stages + ` &>"$BIN/output" || { cat "$BIN/output"; exit 1; }; cat "$LOG"`
+	for _, line := range words(t, script, "BIN="+bin, "LOG="+filepath.Join(bin, "log"), "CI=") {
+		fields := strings.Split(line, ",")
+		all = append(all, call{folder: fields[0], run: fields[1], skip: fields[2], part: fields[3]})
+	}
+	return all
+}
+
+// selects reports whether the call runs a test, or a subtest.
+func (c call) selects(name string) bool {
+	levels := strings.Split(name, "/")
+	matches := func(patterns []string) bool {
+		for i, pattern := range patterns[:min(len(patterns), len(levels))] {
+			if !regexp.MustCompile(pattern).MatchString(levels[i]) {
+				return false
+			}
+		}
+		return true
+	}
+	skip := strings.Split(c.skip, "/")
+	isSkipped := c.skip != "" && len(skip) <= len(levels) && matches(skip)
+	return matches(strings.Split(c.run, "/")) && !isSkipped
+}
+
+var (
+	testName = regexp.MustCompile(`^(Test\w+)\(t \*testing\.T\)`)
+	longForm = regexp.MustCompile(`testlevel\.(Long|Size)\(|rapid\.Check\(|fixedseed\.|pagetest\.Check\(`)
+)
+
+func TestEachLongTestRunsOnce(t *testing.T) {
+	testlevel.Costly(t, "lists the packages of all modules")
+	calls := callsOf(t, "test command manual promises grid")
+	runsOnce := func(folder, test string) {
+		var parts []string
+		for _, c := range calls {
+			if c.folder == folder && c.selects(test) {
+				parts = append(parts, c.part)
+			}
+		}
+		isWhole := slices.Equal(parts, []string{""})
+		hasAllParts := len(parts) > 1
+		for i := range parts {
+			hasAllParts = hasAllParts && slices.Contains(parts, fmt.Sprint(i+1, "-of-", len(parts)))
+		}
+		if !isWhole && !hasAllParts {
+			t.Errorf("%s of %s must run once, but runs in the parts %q", test, folder, parts)
+		}
+	}
+	check(t, fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && (entry.Name() == "testdata" || name == ".git" || name == "tools") { // tools has no long tests
+			return fs.SkipDir
+		}
+		if err != nil || !strings.HasSuffix(name, "_test.go") {
+			return err
+		}
+		text, err := os.ReadFile(filepath.Join(root, name))
+		for function := range strings.SplitSeq(string(text), "\nfunc ") {
+			folder, test, isLong := path.Dir(name), testName.FindStringSubmatch(function), longForm.MatchString(function)
+			switch {
+			case test == nil && isLong && folder == "internal/command":
+				t.Errorf("%s: a helper has a long form, so the stage command may lack its tests", name)
+			case test == nil, test[1] == "TestCommandsOfTheGuides": // its pages follow below
+			case folder == "internal/command" && !isLong: // .ci/run has all of such a test
+			case folder == "internal/dev/pagetest" && !strings.Contains(function, "testlevel."):
+			default:
+				runsOnce(folder, test[1])
+			}
+		}
+		return err
+	}))
+	pages, _ := filepath.Glob(root + "/docs/*/*.md") // the pattern is valid
+	for _, page := range pages {
+		runsOnce("internal/dev/pagetest", "TestCommandsOfTheGuides/"+filepath.Base(page))
+	}
+}
+
+func TestPartsHaveEachCaseOnce(t *testing.T) {
+	for i := range 100 {
+		count := 0
+		for part := 1; part <= 9; part++ {
+			t.Setenv("RAFTSIM_PART", fmt.Sprint(part, "-of-9"))
+			if testlevel.InPart(t, fmt.Sprint("case ", i)) {
+				count++
+			}
+		}
+		if count != 1 {
+			t.Errorf("case %d is in %d parts", i, count)
+		}
+	}
+}
+
+func TestEachExampleHasItsPieces(t *testing.T) {
+	pieces := words(t, ".ci/nightly --list servers fixes")
+	lists, _ := filepath.Glob(root + "/scenarios/hosted/examples/*/bugs.toml") // the pattern is valid
+	want := []string{"servers/etcd/memory"}
+	for _, file := range lists {
+		example := filepath.Base(filepath.Dir(file))
+		want = append(want, "servers/"+example+"/busy", "servers/"+example+"/folder", "servers/"+example+"/user")
+		var list struct {
+			Bug []struct{ Version, Case string }
+		}
+		_, err := toml.DecodeFile(file, &list)
+		check(t, err)
+		for _, b := range list.Bug {
+			if b.Case != "" {
+				want = append(want, "fixes/"+example+"@"+b.Version)
+			}
+		}
+	}
+	slices.Sort(want)
+	slices.Sort(pieces)
+	if want = slices.Compact(want); !slices.Equal(pieces, want) {
+		t.Errorf("the pieces are %q, want %q", pieces, want)
+	}
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
