@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"path/filepath"
 	"regexp"
 	"runtime/debug"
 	"slices"
@@ -24,17 +25,13 @@ func (b *builder) findAssertions(binary *program.Executable) error {
 	if err != nil || !slices.ContainsFunc(info.Deps, func(m *debug.Module) bool { return m.Path == assertionModule }) {
 		return err
 	}
-	const path = `"` + assertionModule + `/assert"`
-	names, err := b.list(false, `{{range .Imports}}{{if eq . `+path+`}}{{range $.GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}{{end}}`, "-deps", b.source.Package)
-	if err != nil {
-		return err
-	}
-	for _, name := range names {
+	const path = assertionModule + "/assert"
+	for _, name := range b.listed.filesOfImporters(path) {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
 		if err != nil {
 			return err
 		}
-		at := slices.IndexFunc(file.Imports, func(i *ast.ImportSpec) bool { return i.Path.Value == path })
+		at := slices.IndexFunc(file.Imports, func(i *ast.ImportSpec) bool { return i.Path.Value == strconv.Quote(path) })
 		if at < 0 {
 			continue
 		}
@@ -49,6 +46,21 @@ func (b *builder) findAssertions(binary *program.Executable) error {
 		}
 	}
 	return nil
+}
+
+// filesOfImporters returns the Go files of the packages that import a path, each once.
+func (l listing) filesOfImporters(path string) (names []string) {
+	for _, p := range l {
+		if !slices.Contains(p.Imports, path) {
+			continue
+		}
+		for _, file := range p.GoFiles {
+			if name := filepath.Join(p.Dir, file); !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
 }
 
 // assertionOf returns the name of an assertion, if a node is such a call with a literal name.

@@ -108,13 +108,13 @@ func (b *builder) build() (*program.Executable, error) {
 	case s.RaftHooks:
 		return b.buildWithHooks()
 	}
-	return b.buildWith(nil, nil)
+	return b.buildWith(nil)
 }
 
 // buildWith builds the program with changes in some of its packages.
-func (b *builder) buildWith(changes []changedPackage, all []Dependency) (*program.Executable, error) {
-	b.listPackages(all)
-	files, err := b.filesWith(changes, all)
+func (b *builder) buildWith(changes []changedPackage) (*program.Executable, error) {
+	b.classifyPackages()
+	files, err := b.filesWith(changes)
 	if err != nil {
 		return nil, err
 	}
@@ -128,6 +128,7 @@ func (b *builder) buildWith(changes []changedPackage, all []Dependency) (*progra
 // builder runs the go command for one Source.
 type builder struct {
 	ctx          context.Context
+	listed       listing // from selectInputs
 	packages     packageList
 	source       Source
 	dir, program string
@@ -201,7 +202,7 @@ func folder(kind string, key ...any) (string, error) {
 	return cache.Use(root, prefix, prefix+hex.EncodeToString(sum[:8]))
 }
 
-// selectInputs selects the modules, and then their toolchain.
+// selectInputs selects the modules, and then their toolchain. With both, it lists the packages.
 func (b *builder) selectInputs() error {
 	if err := b.selectModules(); err != nil {
 		return err
@@ -219,6 +220,7 @@ func (b *builder) selectInputs() error {
 	if !strings.HasPrefix(tools.Version, "go1.26") && !strings.HasPrefix(tools.Version, "go1.27") {
 		return &UnsupportedError{GoVersion, tools.Version}
 	}
+	b.listed, _ = b.readListing("-e") // the compiler says better what is wrong
 	return nil
 }
 
@@ -289,7 +291,7 @@ func writeOnce(name string, content []byte) error {
 	return os.Rename(draft, name)
 }
 
-// link builds the program. The go command finds the last binary of the same source at its output, and leaves
+// link builds the program. The go command finds the last binary of the same code at its output, and leaves
 // it there if it is up to date.
 func (b *builder) link(replaced string) (*program.Executable, error) {
 	s := b.source
@@ -297,7 +299,7 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	if err != nil {
 		return nil, err
 	}
-	dir, err := folder("build", b.dir, b.modFile, s.Package, s.Tags, s.Test, s.Child, s.Debug, s.Cover, s.CoverPackages, s.Runtime1, godebug, b.copied != nil)
+	dir, err := b.outputFolder(godebug)
 	if err != nil {
 		return nil, err
 	}
@@ -307,7 +309,7 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	if !s.Test {
 		args = []string{"build"}
 	}
-	if !s.Test && !s.Cgo { // the go command does not see that a C library has changed
+	if !s.Cgo { // the go command does not see that a C library has changed
 		_ = os.Link(last, output) // without it, the go command links again
 	}
 	if s.Cover {
@@ -358,10 +360,19 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	if s.Debug {
 		err = b.writeScripts(binary)
 	}
-	if s.Cover && err == nil {
-		binary.CoverFolders, err = b.packageFolders()
+	if s.Cover {
+		binary.CoverFolders = b.listed.folders()
 	}
 	return binary, errors.Join(err, os.Rename(output, last), b.readVersion(binary), b.findAssertions(binary))
+}
+
+// outputFolder returns the folder of the cache in which the go command writes the program. Its key has no path, so all
+// checkouts of the same code share it. An input that the key lacks only costs a link. Each edit leads to a new folder,
+// and limitCache deletes the old ones.
+func (b *builder) outputFolder(godebugFlag string) (string, error) {
+	s := b.source
+	return folder("build", b.listed.fingerprint(), b.goVersion, godebugFlag, b.copied != nil, s.Tags, s.Test, s.Child,
+		s.Debug, s.Unoptimized, s.Cover, s.CoverPackages, s.Runtime1, s.ClockTakesTime)
 }
 
 // compileWithoutC runs the go command with these arguments, which make the file output.
@@ -390,19 +401,6 @@ func (b *builder) covered() (string, error) {
 	}
 	modules, err := b.list(false, "{{with .Module}}{{.Path}}/...{{end}}", s.Package)
 	return strings.Join(modules, ","), err
-}
-
-func (b *builder) packageFolders() (map[string]string, error) {
-	lines, err := b.list(false, "{{.ImportPath}} {{.Dir}}", "-deps", b.source.Package)
-	if err != nil {
-		return nil, err
-	}
-	folders := make(map[string]string)
-	for _, line := range lines {
-		name, dir, _ := strings.Cut(line, " ")
-		folders[name] = dir
-	}
-	return folders, nil
 }
 
 func hashOfProgram(name string) (string, error) {

@@ -31,36 +31,35 @@ type withC struct {
 
 // packagesWithC reads the packages of a build, without compiling any.
 func (b *builder) packagesWithC() (all []withC, err error) {
-	const without = `{{if not .Standard}}{{.ImportPath}}|{{join .Imports ","}}|{{join .GoFiles ","}}|{{len .IgnoredGoFiles}}|{{.Dir}}{{end}}`
 	const with = `{{if .CgoFiles}}{{.ImportPath}}|{{.Name}}|{{join .CgoFiles ","}}|{{join .GoFiles ","}}|{{and .Module .Module.Main}}{{end}}`
-	lines, err := b.list(false, without, "-deps", fmt.Sprint("-test=", b.source.Test), b.source.Package)
-	importers, built, suspects := map[string]string{}, map[string][]string{}, map[string]bool{}
+	importers, suspects := map[string]string{}, map[string]bool{}
 	sources := map[string]goSource{}
-	for _, line := range lines { // a package comes before those that import it
-		fields := strings.SplitN(line, "|", 5)
-		path, _, _ := strings.Cut(fields[0], " ") // a package that is compiled again for the tests has their name there
-		for imported := range strings.SplitSeq(fields[1], ",") {
-			if imported, _, _ = strings.Cut(imported, " "); imported != path {
+	for _, p := range b.listed {
+		if p.Standard {
+			continue
+		}
+		path := p.ImportPath
+		for _, imported := range p.Imports {
+			if imported != path {
 				importers[imported] = path
 			}
 		}
-		if _, has := built[path]; !has {
-			built[path] = strings.FieldsFunc(fields[2], func(r rune) bool { return r == ',' })
-			sources[path] = goSource{dir: fields[4], files: built[path], imports: strings.Split(fields[1], ",")}
+		if _, has := sources[path]; !has {
+			sources[path] = goSource{dir: p.Dir, files: p.GoFiles, imports: p.Imports}
 		}
-		if fields[3] != "0" && !strings.HasSuffix(path, ".test") && path != "command-line-arguments" {
+		if len(p.IgnoredGoFiles) > 0 && !strings.HasSuffix(path, ".test") && path != "command-line-arguments" {
 			suspects[path] = true
 		}
 	}
-	if err != nil || len(suspects) == 0 {
-		return nil, err
+	if len(suspects) == 0 {
+		return nil, nil
 	}
-	lines, err = b.list(true, with, slices.Sorted(maps.Keys(suspects))...)
+	lines, err := b.list(true, with, slices.Sorted(maps.Keys(suspects))...)
 	for _, line := range lines {
 		fields := strings.Split(line, "|")
-		withCgo := strings.Split(fields[2], ",")
-		p := withC{path: fields[0], name: fields[1], file: withCgo[0], isOwn: fields[4] == "true", isEmpty: len(built[fields[0]]) == 0, chain: chainTo(fields[0], importers)}
-		p.hasStub = slices.ContainsFunc(built[p.path], func(file string) bool { return !slices.Contains(strings.Split(fields[3], ","), file) })
+		built, withCgo := sources[fields[0]].files, strings.Split(fields[2], ",")
+		p := withC{path: fields[0], name: fields[1], file: withCgo[0], isOwn: fields[4] == "true", isEmpty: len(built) == 0, chain: chainTo(fields[0], importers)}
+		p.hasStub = slices.ContainsFunc(built, func(file string) bool { return !slices.Contains(strings.Split(fields[3], ","), file) })
 		p.isOptional = sources[p.path].allNameCgo(withCgo)
 		if name, user := p.firstMissing(withCgo, sources); name != "" {
 			p.lacks, p.chain = name, chainTo(p.path, withEntry(importers, p.path, user))

@@ -19,8 +19,8 @@ type changedPackage struct {
 	files map[string]string
 }
 
-// filesWith returns the texts for the overlay, by their absolute names. all has the packages of the build.
-func (b *builder) filesWith(changes []changedPackage, all []Dependency) (map[string]string, error) {
+// filesWith returns the texts for the overlay, by their absolute names.
+func (b *builder) filesWith(changes []changedPackage) (map[string]string, error) {
 	files := map[string]string{}
 	if len(changes) == 0 {
 		return files, nil
@@ -43,7 +43,7 @@ func (b *builder) filesWith(changes []changedPackage, all []Dependency) (map[str
 			root := filepath.Join(filepath.Dir(list), relative)
 			dir, b.copied[m.Path] = c.folderBelow(root), m.release()
 			edits = append(edits, "-replace="+m.Path+"@"+m.Version+"="+relative)
-			if err := addUnchanged(files, root, m, all); err != nil {
+			if err := b.addUnchanged(files, root, m); err != nil {
 				return nil, err
 			}
 		}
@@ -65,9 +65,9 @@ func (d Dependency) folderBelow(root string) string {
 }
 
 // addUnchanged adds the files that the build needs from a module.
-func addUnchanged(files map[string]string, root string, m Module, all []Dependency) error {
+func (b *builder) addUnchanged(files map[string]string, root string, m Module) error {
 	sources := map[string]string{filepath.Join(root, "go.mod"): m.GoMod}
-	for _, d := range all {
+	for _, d := range b.listed {
 		if d.Module == m {
 			for _, name := range slices.Concat(d.GoFiles, d.CgoFiles, d.EmbedFiles) {
 				sources[filepath.Join(d.folderBelow(root), name)] = filepath.Join(d.Dir, name)

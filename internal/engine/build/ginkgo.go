@@ -1,11 +1,7 @@
 package build
 
 import (
-	"bytes"
-	"os"
 	"path"
-	"path/filepath"
-	"slices"
 	"strings"
 
 	"raftsim/internal/engine/overlay"
@@ -14,17 +10,8 @@ import (
 
 // buildTests gives tests a Ginkgo that reports its specs.
 func (b *builder) buildTests() (*program.Executable, error) {
-	said, err := b.run("env", "GOMOD", "GOWORK")
-	if err != nil {
-		return nil, err
-	}
-	goMod, goWork, _ := strings.Cut(said, "\n")
-	if !filepath.IsAbs(goWork) && !namesGinkgo(filepath.Dir(goMod)) { // that saves most modules a go list
-		return b.buildWith(nil, nil)
-	}
-	all, _ := b.dependencies() // the compiler says better what is wrong
 	var changes []changedPackage
-	for _, top := range all {
+	for _, top := range b.listed.dependencies() {
 		if !top.isGinkgo() {
 			continue
 		}
@@ -36,15 +23,7 @@ func (b *builder) buildTests() (*program.Executable, error) {
 			changes = append(changes, changedPackage{top, files})
 		}
 	}
-	return b.buildWith(changes, all)
-}
-
-// namesGinkgo looks at the lists of a module's dependencies. Before Go 1.17, go.mod lacked the indirect ones.
-func namesGinkgo(root string) bool {
-	return slices.ContainsFunc([]string{"go.mod", "go.sum", "vendor/modules.txt"}, func(name string) bool {
-		text, _ := os.ReadFile(filepath.Join(root, name)) // it need not exist
-		return bytes.Contains(text, []byte("ginkgo"))
-	})
+	return b.buildWith(changes)
 }
 
 // isGinkgo reports whether a package is the top one of Ginkgo, or of a fork.

@@ -3,13 +3,10 @@ package build
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -108,24 +105,6 @@ func Dependencies(ctx context.Context, s Source) ([]Dependency, error) {
 	if err := b.selectModules(); err != nil {
 		return nil, err
 	}
-	return b.dependencies()
-}
-
-func (b *builder) dependencies() ([]Dependency, error) {
-	s := b.source
-	text, err := b.run("list", "-deps", fmt.Sprint("-test=", s.Test), "-tags="+strings.Join(b.source.Tags, ","),
-		"-json=ImportPath,Dir,Module,GoFiles,CgoFiles,EmbedFiles,Imports", cmp.Or(s.Package, "."))
-	var all []Dependency
-	for packages := json.NewDecoder(strings.NewReader(text)); err == nil && packages.More(); {
-		var d Dependency
-		err = packages.Decode(&d)
-		d.ImportPath, _, _ = strings.Cut(d.ImportPath, " ") // a package that is compiled again for the tests has their name there
-		for i, imported := range d.Imports {
-			d.Imports[i], _, _ = strings.Cut(imported, " ")
-		}
-		if d.Module.Path != "" {
-			all = append(all, d)
-		}
-	}
-	return all, err
+	listed, err := b.readListing()
+	return listed.dependencies(), err
 }

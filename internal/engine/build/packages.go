@@ -14,13 +14,10 @@ type packageList struct {
 	lookalikes, unoptimized []string // see overlay.Options
 }
 
-// listPackages takes the dependencies, or nil if they are not known yet.
-func (b *builder) listPackages(all []Dependency) {
-	if all == nil {
-		all, _ = b.dependencies() // the compiler says better what is wrong
-	}
+// classifyPackages sets builder.packages.
+func (b *builder) classifyPackages() {
 	s, l := b.source, packageList{isLocal: map[string]bool{}}
-	for _, d := range all {
+	for _, d := range b.listed.dependencies() {
 		l.isLocal[d.ImportPath] = d.Module.release() == ""
 		isUnderTest := d.Module.Path == s.Module || strings.HasPrefix(s.Package+"/", d.Module.Path+"/")
 		if s.Unoptimized && (isUnderTest || l.isLocal[d.ImportPath]) {

@@ -20,9 +20,8 @@ type raftPackage struct {
 
 // buildWithHooks builds a program with the hooks of its Raft libraries. A library whose hooks do not compile stays unchanged.
 func (b *builder) buildWithHooks() (*program.Executable, error) {
-	all, _ := b.dependencies() // the compiler says better what is wrong
 	var libraries []raftPackage
-	for _, d := range all {
+	for _, d := range b.listed.dependencies() {
 		if hooked := overlay.Raft(d.Dir, d.GoFiles); hooked != nil {
 			libraries = append(libraries, raftPackage{d, hooked})
 		}
@@ -34,7 +33,7 @@ func (b *builder) buildWithHooks() (*program.Executable, error) {
 			changes = append(changes, changedPackage{l.Dependency, l.Files})
 		}
 		attempt := *b
-		built, err := attempt.buildWith(changes, all)
+		built, err := attempt.buildWith(changes)
 		if err == nil {
 			built.Hooked = len(hooked) > 0
 			return built, listRaft(built, libraries)

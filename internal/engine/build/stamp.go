@@ -1,11 +1,12 @@
 package build
 
-// The go command needs a second to see that a large program is up to date, and it links tests again each time. A stamp
-// saves that time. A stale program would be a wrong result, so each doubt leads to the go command.
+// The go command needs a second to see that a large program is up to date. A stamp saves that time.
+// A stale program would be a wrong result, so each doubt leads to the go command.
 
 import (
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -29,7 +30,7 @@ func (b *builder) buildIfChanged() (*program.Executable, error) {
 	}
 	last := entry.Load()
 	if last == nil {
-		selected := *b // build selects again, after the sum
+		selected := *b // build selects and lists again, because the sum cannot show an edit that came before it
 		if err := selected.selectInputs(); err != nil {
 			return nil, err
 		}
@@ -50,8 +51,8 @@ func (b *builder) buildIfChanged() (*program.Executable, error) {
 		next.Needs = append(next.Needs, b.modFile)
 	}
 	next.Watched, err = b.listWatched()
-	// The sums differ after an edit during the build, and if the build has files that the first sum did not cover.
-	if err == nil && next.Watched.sum() == before {
+	// The first sum came before the listing of the build. The sums differ after an edit since then, if both cover the same places.
+	if err == nil && reflect.DeepEqual(next.Watched, last.Watched) && next.Watched.sum() == before {
 		next.Sum = before.files
 	}
 	if now, _ := unselected.stampEntry(); now == entry { // the settings can change during a build, too

@@ -11,11 +11,12 @@ import (
 	"testing"
 )
 
-// stamped is a module, and a go command that notes its builds. That command runs $BEFORE and $AFTER around each.
+// stamped is a module, and a go command that notes its calls. That command runs $BEFORE and $AFTER around each build.
 type stamped struct {
 	*testing.T
 	source Source
 	mark   string // exists after a build
+	calls  string // a file with the arguments of each call
 }
 
 func newStamped(t *testing.T) *stamped {
@@ -34,10 +35,10 @@ func main() { print(lib.Word) }
 		"lib/go.mod":    "module example.test/lib\ngo 1.26\n", "lib/lib.go": "package lib\nconst Word = \"one\"\n",
 		"idle/go.mod": "module idle\ngo 1.26\n", "used/go.mod": "module used\ngo 1.26\n",
 	})
-	s := &stamped{T: t, source: Source{Dir: filepath.Join(dir, "app")}, mark: filepath.Join(dir, "built")}
-	const script = "#!/bin/sh\ncase $1 in build|test) : >%q; eval \"$BEFORE\"; trap 'eval \"$AFTER\"' EXIT; esac\n%q \"$@\"\n"
+	s := &stamped{T: t, source: Source{Dir: filepath.Join(dir, "app")}, mark: filepath.Join(dir, "built"), calls: filepath.Join(dir, "calls")}
+	const script = "#!/bin/sh\necho \"$*\" >>%q\ncase $1 in build|test) : >%q; eval \"$BEFORE\"; trap 'eval \"$AFTER\"' EXIT; esac\n%q \"$@\"\n"
 	real := filepath.Join(goEnv(t, "GOROOT"), "bin", "go")
-	t.Setenv("PATH", folderWith(t, map[string]string{"go": fmt.Sprintf(script, s.mark, real)})+":"+os.Getenv("PATH"))
+	t.Setenv("PATH", folderWith(t, map[string]string{"go": fmt.Sprintf(script, s.calls, s.mark, real)})+":"+os.Getenv("PATH"))
 	return s
 }
 
@@ -134,6 +135,19 @@ func TestStampSeesEditsDuringTheBuild(t *testing.T) {
 		t.Setenv("BEFORE", "")
 		t.Setenv("AFTER", "")
 		s.wantOutput("two")
+	}
+}
+
+// The build has a package that the last one lacked, and that is gone at its end.
+func TestStampSeesThatANewPackageIsGone(t *testing.T) {
+	s := newStamped(t)
+	s.wantOutput("one")
+	s.shell(`mkdir -p deep/extra; echo package extra >deep/extra/a.go; echo 'import _ "example.test/deep/extra"' >>spare.go`)
+	t.Setenv("AFTER", "rm -r deep/extra")
+	s.builds()
+	t.Setenv("AFTER", "")
+	if _, err := Program(t.Context(), s.source); err == nil {
+		t.Error("a source without one of its packages gives a program")
 	}
 }
 

@@ -2,8 +2,7 @@ package build
 
 import (
 	"cmp"
-	"encoding/json"
-	"fmt"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,17 +18,11 @@ type watched struct {
 	Installed []string
 }
 
-// listedPackage is a result of go list.
-type listedPackage struct {
-	ImportPath, Dir                                      string
-	DepOnly                                              bool
-	EmbedPatterns, TestEmbedPatterns, XTestEmbedPatterns []string
-	EmbedFiles                                           []string
-	Module                                               struct{ GoMod string }
-}
-
 // listWatched asks the go command, after selectInputs.
 func (b builder) listWatched() (watched, error) {
+	if !b.listed.isComplete() {
+		return watched{}, errors.New("the go command cannot list all packages")
+	}
 	s := b.source
 	b.compilesTests = false
 	var env struct{ GOROOT, GOTOOLDIR, GOMODCACHE, GOMOD, GOWORK string }
@@ -48,17 +41,13 @@ func (b builder) listWatched() (watched, error) {
 	if err := modules.read(env.GOMOD, b.workspace, env.GOWORK); err != nil {
 		return watched{}, err
 	}
-	text, err := b.run("list", "-deps", fmt.Sprint("-test=", s.Test), "-tags="+strings.Join(s.Tags, ","),
-		"-json=ImportPath,Dir,DepOnly,EmbedPatterns,TestEmbedPatterns,XTestEmbedPatterns,EmbedFiles,Module", s.Package)
-	for packages := json.NewDecoder(strings.NewReader(text)); err == nil && packages.More(); {
-		var p listedPackage
-		err = packages.Decode(&p)
+	for _, p := range b.listed {
 		w.addPackage(p, s.Test && !p.DepOnly)
 		for _, dir := range modules.foldersFor(p.ImportPath) {
-			w.addPackage(listedPackage{Dir: dir}, false)
+			w.addPackage(listedPackage{Dependency: Dependency{Dir: dir}}, false)
 		}
 	}
-	return w, err
+	return w, nil
 }
 
 func (w watched) addPackage(p listedPackage, withTests bool) {
@@ -153,7 +142,6 @@ func (m localModules) readFile(command, file, dir string) error {
 
 // foldersFor returns the folders in which the go command looks for a package. Files in a second one make an import ambiguous.
 func (m localModules) foldersFor(importPath string) (all []string) {
-	importPath, _, _ = strings.Cut(importPath, " ") // as in Dependencies
 	for module, dirs := range m.paths {
 		if below, ok := strings.CutPrefix(importPath+"/", module+"/"); ok {
 			for _, dir := range dirs {
