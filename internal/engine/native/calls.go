@@ -33,6 +33,7 @@ const (
 	sysGetdents    = 78
 	sysPrctl       = 157
 	sysExitGroup   = 231
+	sysOpenat      = 257
 	sysLinkat      = 265
 	sysPselect     = 270
 	sysPpoll       = 271

@@ -81,7 +81,7 @@ func (p *Process) openAt(c *call, at place) int64 {
 		}
 		return failure(errno)
 	}
-	p.noteOpen(f.Stat(), flags)
+	p.noteOpen(f, flags)
 	o := p.newOpen(f, flags)
 	o.path = at.path
 	return p.install(o, 0, flags)

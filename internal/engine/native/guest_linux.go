@@ -143,6 +143,14 @@ func (g *guest) await(patience time.Duration) Limit {
 	}
 }
 
+// read copies memory of a process that stands still. It fails for a bad address, and where the real kernel forbids debuggers.
+func (g *guest) read(to []byte, at int64) bool {
+	local := unix.Iovec{Base: unsafe.SliceData(to), Len: uint64(len(to))}
+	remote := unix.RemoteIovec{Base: uintptr(at), Len: len(to)}
+	n, _, _ := unix.RawSyscall6(unix.SYS_PROCESS_VM_READV, uintptr(g.pid), uintptr(unsafe.Pointer(&local)), 1, uintptr(unsafe.Pointer(&remote)), 1, 0)
+	return int(n) == len(to)
+}
+
 // used returns the CPU time of the process.
 func (g *guest) used() time.Duration {
 	var t unix.Timespec

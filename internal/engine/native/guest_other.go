@@ -31,6 +31,7 @@ func (*guest) start(*Binary) error       { return Supported() }
 func (*guest) used() time.Duration       { return 0 }
 func (*guest) pass()                     {}
 func (*guest) await(time.Duration) Limit { return Lost }
+func (*guest) read([]byte, int64) bool   { return false }
 func (*guest) interrupt()                {}
 func (*guest) end() string               { return "" }
 func (*guest) send(memoryFile) error     { return Supported() }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/engine/linux/files"
 )
 
 // lastCalls is a part of each Process.
@@ -16,6 +17,8 @@ type lastCalls struct {
 	readAt  int64
 	exit    *Stack
 	writing []byte // see noteWrite: the stack of the current call
+
+	addresses []byte // the last result of stackOf
 }
 
 // FileRead is the last file that a process has read, or has opened for that.
@@ -71,10 +74,11 @@ func (p *Process) noteFailedOpen(path string, errno linux.Errno) {
 	}
 }
 
-func (p *Process) noteOpen(file linux.Stat, flags int) {
-	if p.config.OpensToWrite == nil || file.Mode&linux.ModeType != linux.ModeFile {
+func (p *Process) noteOpen(f *files.File, flags int) {
+	if p.config.OpensToWrite == nil || !f.IsRegular() {
 		return
 	}
+	file := f.Stat()
 	if flags&linux.O_WRONLY == 0 {
 		p.noteRead(FileRead{Inode: file.Inode})
 	}

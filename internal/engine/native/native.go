@@ -101,6 +101,8 @@ type Config struct {
 	// Written gets the Writer.Name of each function that is on the stack of a write to the disk, with the functions that it has
 	// called for that. It may be nil.
 	Written map[string][]string
+	// AllWritten reports whether Written has all that its reader can use. The process then adds no more. It may be nil.
+	AllWritten func() bool
 	// OpensToWrite gets the callers of each open of a file for writing. It needs Written, and may be nil.
 	OpensToWrite func(inode uint64, calls *Stack)
 	// Devices opens a path below /dev that the engine does not know, or returns nil.

@@ -56,6 +56,11 @@ func (w Writer) HasMostlyRun(called []string) bool {
 	return len(called) > 0 && (count == 0 || 2*len(missing) < count)
 }
 
+// HasWhollyRun reports whether a writer has written through all its callees. No further write can then change HasMostlyRun.
+func (w Writer) HasWhollyRun(called []string) bool {
+	return !slices.ContainsFunc(w.all, func(callee string) bool { return !slices.Contains(called, callee) })
+}
+
 // Writers returns the writers that are the fewest calls away from the disk. The caller must not change them.
 func (b *Binary) Writers() []Writer {
 	ps := placesOf(b)

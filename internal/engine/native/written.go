@@ -5,13 +5,16 @@ package native
 import (
 	"cmp"
 	"slices"
+
+	"raftsim/internal/engine/abi"
+	"raftsim/internal/engine/linux"
 )
 
 // noteWrite makes the handler of a call that one of diskWrites can make.
 func noteWrite(serve handler) handler {
 	return func(p *Process, c *call) int64 {
 		p.last.writing = nil
-		if p.config.Written != nil && c.Caller != 0 {
+		if p.wantsStackOf(c) {
 			p.last.writing = p.stackOf(c)
 			for _, step := range placesOf(p.binary).writersOn(p.binary, p.last.writing) {
 				if known := p.config.Written[step.writer]; !slices.Contains(known, step.callee) {
@@ -23,12 +26,21 @@ func noteWrite(serve handler) handler {
 	}
 }
 
-// stackOf returns the return addresses of the goroutine of a call, as words. If the call is predicted, it must be a sync,
-// whose goroutine is parked.
-func (p *Process) stackOf(c *call) (addresses []byte) {
+// wantsStackOf reports whether Config.Written or Config.OpensToWrite has a use for the stack of a call.
+func (p *Process) wantsStackOf(c *call) bool {
+	if p.config.Written == nil || c.Caller == 0 {
+		return false
+	}
+	opensToWrite := c.Number == sysOpenat && c.int(2)&(linux.O_WRONLY|linux.O_RDWR) != 0
+	return opensToWrite || p.config.AllWritten == nil || !p.config.AllWritten()
+}
+
+// stackOf returns the return addresses of the goroutine of a call, as words. The next result overwrites them. If the call is
+// predicted, it must be a sync, whose goroutine is parked.
+func (p *Process) stackOf(c *call) []byte {
 	const atLow, atHigh, atParkedFrame = 0, 1, 12 // the words stack.lo, stack.hi and sched.bp of g in Go 1.26 and 1.27
 	const recordSize = 16                         // the frame pointer of the caller, and the return address
-	g := p.peek(c.Caller, 8*(atParkedFrame+1))
+	g := p.look(c.Caller, 8*(atParkedFrame+1))
 	low, high, first := word(g, atLow), word(g, atHigh), p.guest.header.Frame
 	if c.Predicted != 0 {
 		first = word(g, atParkedFrame)
@@ -36,12 +48,21 @@ func (p *Process) stackOf(c *call) (addresses []byte) {
 	if first < low || first >= high {
 		return nil
 	}
-	stack := p.peek(first, high-first)
+	stack, addresses := p.look(first, high-first), p.last.addresses[:0]
 	for below, at := int64(-1), int64(0); below < at && at <= int64(len(stack))-recordSize; {
 		addresses = append(addresses, stack[at+8:at+recordSize]...)
 		below, at = at, word(stack[at:], 0)-first
 	}
+	p.last.addresses = addresses
 	return addresses
+}
+
+// look is peek without a switch, where the real kernel allows that. It is only for memory that maps no file.
+func (p *Process) look(at, n int64) []byte {
+	if b := p.guest.header.Fetched[:min(n, abi.SimMaxIO)]; p.state != ended && p.guest.read(b, at) {
+		return b
+	}
+	return p.peek(at, n)
 }
 
 // writeStep is a function on the stack of a write, and the function that it has called, as Writer names them.

@@ -271,7 +271,7 @@ func (n *node) processConfig(l *life) native.Config {
 			c.AtFile, c.WritePlaces = n.atFile, w.switches.WritePoints
 			c.WritePlacesInC = w.switches.WritePointsInC
 		}
-		c.Written, c.OpensToWrite = w.written, n.opensToWrite
+		c.Written, c.AllWritten, c.OpensToWrite = w.written, w.allWritten, n.opensToWrite
 		n.raft.node, c.Raft = n, &n.raft
 		c.FileWritten = func(name string, b []byte) { n.fileWritten(l, name, b) }
 		if n.isBinary() {

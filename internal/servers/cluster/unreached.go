@@ -9,24 +9,9 @@ import (
 	"raftsim/internal/servers/clusterfile"
 )
 
-// addUnreached sets evidence.Counts.Unreached. It covers all kinds and builds of servers, also those that this run has not
-// started, because a sum keeps only the functions that each run has listed.
+// addUnreached sets evidence.Counts.Unreached.
 func (w *world) addUnreached(c *evidence.Counts) {
-	var writers []native.Writer
-	isCounted := map[string]bool{} // the counts of a Raft library stand for these functions
-	for _, r := range w.file.Roles {
-		if !slices.Contains(w.file.Servers, r) {
-			continue
-		}
-		for _, b := range w.programs.binaries[r] {
-			for _, f := range b.Writers() {
-				writers = append(writers, f)
-				isCounted[f.Name] = isCounted[f.Name] || reportsSnapshots(b.Raft)
-			}
-		}
-	}
-	slices.SortStableFunc(writers, func(a, b native.Writer) int { return strings.Compare(a.Name, b.Name) })
-	writers = slices.CompactFunc(writers, func(a, b native.Writer) bool { return a.Name == b.Name })
+	writers, isCounted := w.writers()
 	callers, left := map[string][]string{}, map[string]native.Writer{}
 	hasWritten := func(name string) bool { return w.written[name] != nil }
 	for _, f := range writers {
@@ -55,6 +40,33 @@ func (w *world) addUnreached(c *evidence.Counts) {
 		}
 		c.Unreached = append(c.Unreached, u)
 	}
+}
+
+// writers covers all kinds and builds of servers, also those that this run has not started, because a sum keeps only the
+// functions that each run has listed. isCounted has those for which the counts of a Raft library stand.
+func (w *world) writers() (writers []native.Writer, isCounted map[string]bool) {
+	isCounted = map[string]bool{}
+	for _, r := range w.file.Roles {
+		if !slices.Contains(w.file.Servers, r) {
+			continue
+		}
+		for _, b := range w.programs.binaries[r] {
+			for _, f := range b.Writers() {
+				writers = append(writers, f)
+				isCounted[f.Name] = isCounted[f.Name] || reportsSnapshots(b.Raft)
+			}
+		}
+	}
+	slices.SortStableFunc(writers, func(a, b native.Writer) int { return strings.Compare(a.Name, b.Name) })
+	return slices.CompactFunc(writers, func(a, b native.Writer) bool { return a.Name == b.Name }), isCounted
+}
+
+// allWritten is a native.Config.AllWritten: addUnreached asks only which callees of the writers have written. Amortised O(1).
+func (w *world) allWritten() bool {
+	for len(w.awaited) > 0 && w.awaited[0].HasWhollyRun(w.written[w.awaited[0].Name]) {
+		w.awaited = w.awaited[1:]
+	}
+	return len(w.awaited) == 0
 }
 
 // callsBelow returns evidence.Unreached.Calls.

@@ -67,6 +67,7 @@ type run struct {
 	elections    elections
 	struckBefore struckCounts        // the cluster formed
 	written      map[string][]string // see native.Config.Written
+	awaited      []native.Writer     // see allWritten
 
 	faultsBegun, faultsEnded bool
 	clocksAreSet             bool
@@ -159,6 +160,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	}
 	w.run = run{config: c, programs: programs, window: window{formedAt: sim.Never}}
 	w.written = map[string][]string{}
+	w.awaited, _ = w.writers()
 	w.elections.winners = map[clusterTerm][]winner{}
 	w.nemesis = nemesis.New(f, c, &w.stage.Fates, view{w})
 	w.config.Window = w.nemesis.Window()

@@ -134,6 +134,9 @@ func (f *File) SetFlags(flags int) { f.flags = f.flags&^changeable | flags&chang
 // Stat implements linux.Description.
 func (f *File) Stat() linux.Stat { return f.inode.stat() }
 
+// IsRegular reports whether Stat has the type linux.ModeFile. It costs O(1), while Stat visits each name of a directory.
+func (f *File) IsRegular() bool { return f.inode.mode&linux.ModeType == linux.ModeFile }
+
 // Chmod is fchmod(2).
 func (f *File) Chmod(mode uint32) linux.Errno {
 	if !f.usable() {
