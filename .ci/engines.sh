@@ -77,7 +77,7 @@ faulty_project() {
 
 # isolated FUNCTION runs it in the namespaces. With only the address 127.0.0.1, getaddrinfo would find no host.
 isolated() {
-	timeout --signal KILL 15m unshare --net --uts --pid --kill-child --mount-proc bash -euo pipefail -c "$(declare -f)
+	timeout --foreground --signal KILL 15m unshare --net --uts --pid --kill-child --mount-proc bash -euo pipefail -c "$(declare -f)
 		ip link set lo up && ip address add 127.0.0.2/8 dev lo && hostname localhost
 		$1" && return
 	tail -n 25 "$state"/*.log simrun-ci/logs/* 2>/dev/null

@@ -1,11 +1,12 @@
-# The night makes the pieces of .ci/checks.sh one after the other, and keeps their results across commits. It needs .ci/stages.sh.
+# The night makes the pieces of .ci/checks.sh one after the other, and keeps their results across commits. It needs that file.
 #
 # Its folder is RAFTSIM_NIGHT, or raftsim/night in the user's folder for state. That has the worktree, the last log of each piece,
 # and results.txt with one line for each piece:
 #
 #     PIECE passed|failed COMMIT SEED END REAL_SECONDS CPU_SECONDS GO_VERSION
 #
-# A failed piece gets its seed again until it passes. A piece that is interrupted, or that must skip a check, keeps its old line.
+# A failed piece gets its seed again until it passes on a later commit, or the same one. A piece that is interrupted, or that must
+# skip a check, keeps its old line. The files that a failed piece has left are in an archive beside its log.
 
 night=${RAFTSIM_NIGHT:-${XDG_STATE_HOME:-${HOME:-}/.local/state}/raftsim/night}
 [[ $night == /* ]] || night=$OLDPWD/$night
@@ -15,7 +16,7 @@ piece_limit=3h # a piece that takes longer has failed
 # run_night TIME [NAME...] begins pieces until the time has passed, each at most once. It gives each the newest commit of this checkout.
 # Exit code 1: the results have a failure; 2: a mistake in the arguments or the results; 130: a signal has ended the night.
 run_night() {
-	local seconds piece tried=' ' interrupted=''
+	local seconds piece tried=' ' interrupted='' last_commit=''
 	if [[ ! ${1:-} =~ ^([1-9][0-9]{0,5})([smh])$ ]]; then
 		echo "$0: --time needs a time such as 90m or 8h" >&2
 		exit 2
@@ -28,10 +29,11 @@ run_night() {
 		echo "$0: another night is using $night" >&2
 		exit 2
 	fi
+	create_worktree
+	[ -z "$(git status --porcelain)" ] || echo "The night tests only commits, and not the changes in this checkout."
 	trap 'interrupted=1; end_jobs' INT TERM HUP
 	while [ -z "$interrupted" ]; do
-		update_worktree
-		(in_worktree --list "${@:2}") >"$common/pieces"
+		update_worktree "${@:2}"
 		read_results >"$common/results"
 		piece=$(next_piece)
 		[ -n "$piece" ] || break
@@ -44,26 +46,46 @@ run_night() {
 	exit
 }
 
+# create_worktree refuses a folder that it has not made, because the night deletes all other files there.
+create_worktree() {
+	[ ! -e "$night/worktree/.git/night" ] || return 0
+	if ! mkdir "$night/worktree" 2>/dev/null; then
+		echo "$0: the night has not made $night/worktree; remove that folder, or set RAFTSIM_NIGHT to another one" >&2
+		exit 2
+	fi
+	git init --quiet "$night/worktree"
+	touch "$night/worktree/.git/night"
+}
+
+# update_worktree [NAME...] checks out the newest commit, and lists its pieces. If a commit during the night cannot list them, the
+# night goes on with the one before.
 update_worktree() {
-	[ -d "$night/worktree/.git" ] || git init --quiet "$night/worktree"
+	local commit
 	git -C "$night/worktree" fetch --quiet --update-shallow "$PWD" HEAD 9>&-
-	git -C "$night/worktree" checkout --quiet --force --detach FETCH_HEAD
-	git -C "$night/worktree" clean --quiet -ffdx
+	for commit in FETCH_HEAD $last_commit; do
+		git -C "$night/worktree" checkout --quiet --force --detach "$commit"
+		git -C "$night/worktree" clean --quiet -ffdx
+		(in_worktree --list "$@") >"$common/pieces" || continue
+		last_commit=$(git -C "$night/worktree" rev-parse --short=12 HEAD)
+		return
+	done
+	exit 2
 }
 
 # in_worktree ARGUMENT... runs the script of the worktree with $seed, and without the variables that could make a piece check less.
-# It replaces its shell. So the program timeout leads the process group of a job, and ends all of it.
+# It replaces its shell. So the program timeout leads the process group of a job, and ends all of it. Only that program keeps the lock.
 in_worktree() {
 	unset "${!RAFTSIM_@}" "${!RAPID_@}" "${!SIM_@}" GOFLAGS
-	RAPID_SEED=${seed:-} RAFTSIM_EXT4_SEED=${seed:-} exec timeout --kill-after=1m "$piece_limit" "$night/worktree/.ci/nightly" "$@" 9>&-
+	RAPID_SEED=${seed:-} RAFTSIM_EXT4_SEED=${seed:-} exec timeout --kill-after=1m "$piece_limit" \
+		sh -c 'cd "$0" && exec .ci/nightly "$@" 9>&-' "$night/worktree" "$@"
 }
 
 # read_results prints the lines of results.txt. It refuses a line that it cannot read, because that may be a failure.
 read_results() {
 	[ -e "$results" ] || return 0
-	awk '
-		{ sub(/\r$/, "") }
-		NF == 0 { next }
+	LC_ALL=C awk '
+		{ sub(/^\357\273\277/, ""); sub(/\r$/, "") }
+		NF == 0 || /^#/ { next }
 		NF == 8 && $2 ~ /^(passed|failed)$/ && $4 ~ /^[0-9]+$/ && !seen[$1]++ { print; next }
 		{ print FILENAME ":" FNR ": a piece must have one line: PIECE passed|failed COMMIT SEED END REAL CPU GO" > "/dev/stderr"; exit 2 }' "$results"
 }
@@ -79,28 +101,43 @@ next_piece() {
 }
 
 run_piece() {
-	local piece=$1 log=$night/logs/${1//\//-}.log commit seed code=0 result=passed real user system TIMEFORMAT='%0R %0U %0S'
-	commit=$(git -C "$night/worktree" rev-parse --short=12 HEAD)
-	seed=$(awk -v piece="$piece" '$1 == piece && $2 == "failed" { print $4 }' "$common/results")
+	local piece=$1 log failed_on='' seed='' code=0 result=passed real user system TIMEFORMAT='%0R %0U %0S'
+	log=$(log_of "$piece")
+	read -r failed_on seed < <(awk -v piece="$piece" '$1 == piece && $2 == "failed" { print $3, $4 }' "$common/results") || true
 	seed=${seed:-$((RANDOM << 15 | RANDOM | 1 << 31))}
-	echo "$piece begins on $commit with the seed $seed"
-	{ time run_to_end "$piece" "$log.new" || code=$?; } 2>"$common/time"
+	echo "$piece begins on $last_commit with the seed $seed; its output goes to $night/running.log"
+	{ time run_to_end "$piece" "$night/running.log" || code=$?; } 2>"$common/time"
 	if [ -n "$interrupted" ]; then
 		echo "    interrupted"
 		return
-	fi
-	mv "$log.new" "$log"
-	if [ "$code" != 0 ]; then
+	elif [ "$code" != 0 ]; then
 		result=failed
-	elif grep -m 1 '^SKIPPED ' "$log"; then
+		git -C "$night/worktree" ls-files -z --others | tar -C "$night/worktree" --null -T - -czf "${log%.log}.tar.gz" || true
+	elif grep -m 1 '^SKIPPED ' "$night/running.log"; then
 		return
 	fi
+	if [ -n "$failed_on" ] && ! supersedes "$last_commit" "$failed_on"; then
+		echo "    $result, but the failure on $failed_on stays, because this commit does not contain that one"
+		return
+	fi
+	mv "$night/running.log" "$log"
 	read -r real user system < <(tail -n 1 "$common/time")
-	echo "    $result after ${real}s; its log is $log"
+	echo "    $result after ${real}s"
+	note_result "$piece" "$result $last_commit $seed $(date -u +%FT%TZ) $real $((user + system)) $(go -C "$night/worktree" env GOVERSION | cut -d' ' -f1)"
+}
+
+log_of() { echo "$night/logs/${1//\//-}.log"; }
+
+# supersedes NEW OLD tells whether a commit contains an older one, or whether a rebase has taken the older one out of all branches.
+supersedes() { git merge-base --is-ancestor "$2" "$1" 2>/dev/null || [ -z "$(git for-each-ref --contains "$2" refs/heads 2>/dev/null)" ]; }
+
+# note_result PIECE TEXT replaces the line of a piece in one step. It keeps all other lines, even those that read_results refuses.
+note_result() {
+	touch "$results"
 	{
-		read_results | awk -v piece="$piece" '$1 != piece'
-		echo "$piece $result $commit $seed $(date -u +%FT%TZ) $real $((user + system)) $(go -C "$night/worktree" env GOVERSION | cut -d' ' -f1)"
-	} | sort >"$results.new"
+		LC_ALL=C awk -v piece="$1" '{ sub(/^\357\273\277/, "") } $1 != piece' "$results"
+		echo "$1 $2"
+	} | LC_ALL=C sort >"$results.new"
 	sync "$results.new"
 	mv "$results.new" "$results"
 }
@@ -118,28 +155,30 @@ run_to_end() {
 	return 1
 }
 
-# print_results names the pieces that have not passed since the last release, on this commit or one before it. It fails if a piece has failed.
+# print_results names the pieces that have not passed since the last release, on this commit or one before it. Then it names the
+# failed pieces, and fails if there is one.
 print_results() {
-	local piece result commit seed _ current=' ' missing=() failed=0 all release=${released[${#released[@]} - 1]}
+	local piece result commit seed _ missing=() all release=${released[${#released[@]} - 1]}
 	read_results >"$common/results"
-	all=$(env -u RAFTSIM_SERVERS .ci/nightly --list)
-	git rev-list --abbrev-commit --abbrev=12 "$release..HEAD" >"$common/commits" 2>/dev/null || true # a shallow clone may lack the release
-	while read -r piece result commit seed _; do
-		if [ "$result" = failed ]; then
-			failed=1
-			echo "FAILED on $commit: $piece"
-			if grep -qxF "$piece" <<<"$all"; then
-				echo "    to repeat it here: RAPID_SEED=$seed RAFTSIM_EXT4_SEED=$seed .ci/nightly $piece"
-			else
-				echo "    this commit has no such piece: run its checks with RAPID_SEED=$seed, and delete its line when they pass"
-			fi
-		elif grep -q "^$commit" "$common/commits"; then
-			current+="$piece "
-		fi
-	done <"$common/results"
-	for piece in $all; do [[ $current == *" $piece "* ]] || missing+=("$piece"); done
-	echo "The results of the night are in $results."
+	all=$(RAFTSIM_SERVERS= pieces_of "${night_checks[@]}")
+	git rev-list "$release..HEAD" >"$common/commits" 2>/dev/null || git rev-list HEAD >"$common/commits" # a shallow clone may lack the release
+	for piece in $all; do
+		commit=$(awk -v piece="$piece" '$1 == piece && $2 == "passed" { print $3 }' "$common/results")
+		[ -n "$commit" ] && grep -q "^$commit" "$common/commits" || missing+=("$piece")
+	done
+	if [ -e "$results" ]; then echo "The results of the night are in $results."; else echo "No night has run here: $results does not exist."; fi
 	echo "${#missing[@]} of $(wc -l <<<"$all") pieces have not passed since the release ${release:0:8}${missing[0]:+:}"
 	[ "${#missing[@]}" = 0 ] || echo "${missing[*]}" | fold -s -w 116 | sed 's/^/    /'
-	return "$failed"
+	while read -r piece result commit seed _; do
+		[ "$result" = failed ] || continue
+		echo "FAILED on $commit: $piece"
+		echo "    its log:        $(log_of "$piece")"
+		if grep -qxF "$piece" <<<"$all"; then
+			echo "    to repeat it:   RAPID_SEED=$seed RAFTSIM_EXT4_SEED=$seed .ci/nightly $piece"
+			echo "    after the fix:  .ci/nightly --time 1s $piece"
+		else
+			echo "    This commit has no such piece. Run its checks with RAPID_SEED=$seed, and delete its line when they pass."
+		fi
+	done <"$common/results"
+	awk '$2 == "failed" { exit 1 }' "$common/results"
 }

@@ -17,6 +17,12 @@ released=(fef286834501 ab1da8a53954 42a42530822a 2b2c81b5edf0 7ad81bb77171 57fe1
 modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted scenarios/hosted/hashicorp scenarios/hosted/simclient internal/command/cifiles/nights docs/counter)
 examples=($(dirname scenarios/hosted/examples/*/go.mod)) # modules whose servers take minutes to build; .ci/run does not start those
 
+# The help of a script is the comment at its top.
+if [[ ${1:-} == -h || ${1:-} == --help ]]; then
+	sed -n '2,/^[^#]/s/^# \{0,1\}//p' ".ci/${0##*/}"
+	exit
+fi
+
 passes= # the folder with a file for each stage that has passed; empty if the script remembers nothing
 checked_commit=
 at_once=1 # the number of stages that run side by side; above 1, a stage prints its output when it ends

@@ -46,15 +46,24 @@ func TestNightsKeepTheirResultsAcrossCommits(t *testing.T) {
 		code              int
 		shows             string // a regular expression
 	}{
-		{name: "no night yet", script: release, shows: `3 of 3 pieces have not passed since the release \w+:\s+one/a one/b one/c`},
+		{name: "no night yet", script: release, shows: `results.txt does not exist.\s+3 of 3 pieces have not passed since the release \w+:\s+one/a one/b one/c`},
 		{name: "a pass on the release itself", script: night + " one/c", ran: "c", shows: "3 of 3 pieces"},
 		{name: "interrupted", script: "echo 'kill $NIGHT; sleep 600' >b" + save + "export NIGHT=$$; " + night, ran: "a b", code: 130},
 		{name: "after it", script: release, shows: `2 of 3 pieces .*\s+one/b one/c`},
-		{name: "a piece that never ran comes first", script: "echo false >b" + save + night + " one/c one/b", ran: "b c", code: 1},
-		{name: "a failure stops a release", script: "rm b" + save + release, code: 1, shows: `FAILED on \w+: one/b\s+to repeat it here: RAPID_SEED=\d+`},
+		{name: "a piece that never ran comes first", script: "echo 'touch left; false' >b" + save + night + " one/c one/b", ran: "b c", code: 1},
+		{name: "its files are kept", script: `tar tzf "$RAFTSIM_NIGHT/logs/one-b.tar.gz"`, shows: "^left\n$"},
+		{
+			name:   "a pass on another branch leaves the failure",
+			script: "git checkout -q HEAD~2; .ci/nightly --time 1s one/b; code=$?; git checkout -q -; exit $code", ran: "b", code: 1, shows: "passed, but the failure",
+		},
+		{name: "a file from Windows", script: `sed -i -e '1d' -e '2s/^/\xef\xbb\xbf/' -e 's/$/\r/' "$RAFTSIM_NIGHT/results.txt"; .ci/nightly --status`, code: 1, shows: "--time 1s one/b"},
+		{name: "a failure stops a release", script: "rm b" + save + release, code: 1, shows: `FAILED on \w+: one/b\s+its log: .*\s+to repeat it: +RAPID_SEED=\d+`},
 		{name: "a skip is no pass", script: "echo 'skip it because' >b" + save + night + " one/b", ran: "b", code: 1, shows: "SKIPPED it"},
 		{name: "changes without a commit are not tested", script: "rm b; " + night + " one/b", ran: "b", code: 1},
-		{name: "the failed piece comes first", script: "true" + save + ages + `sed -i s/2001-/2009-/ "$RAFTSIM_NIGHT/results.txt"; ` + night, ran: "b c a"},
+		{name: "the failed piece comes first", script: "true" + save + ages + `sed -i s/2001-/2009-/ "$RAFTSIM_NIGHT/results.txt"; ` + night, ran: "b a c"},
+		{name: "a broken commit does not end a night", script: ages + `echo "(cd '$PWD' && echo 'if' >>.ci/checks.sh && git add . && ` + commit + `)" >b` + save + night, ran: "b c a"},
+		{name: "its revert", script: "git checkout -q HEAD~ .ci && rm b" + save},
+		{name: "a shallow clone", script: `git clone -q --depth 3 "file://$PWD" "$LOG.clone"; cd "$LOG.clone"; sed -i 's/^released=.*/released=(0123456789ab)/' .ci/checks.sh; .ci/nightly --status`, shows: "0 of 3"},
 		{name: "all have passed", script: release, shows: "0 of 3 pieces"},
 		{name: "the time ends a night", script: "echo 'sleep 1' >b" + save + ages + ".ci/nightly --time 1s", ran: "b"},
 		{
@@ -63,6 +72,8 @@ func TestNightsKeepTheirResultsAcrossCommits(t *testing.T) {
 		},
 		{name: "a corrupt line", script: `sed -i 's/ failed / faild /' "$RAFTSIM_NIGHT/results.txt"; ` + release, code: 1, shows: `results.txt:1: a piece must have`},
 		{name: "a night keeps that line", script: night, code: 2, shows: `results.txt:1: a piece must have`},
+		{name: "a folder of the user", script: `mkdir -p "$LOG.night/worktree"; RAFTSIM_NIGHT=$LOG.night ` + night, code: 2, shows: "the night has not made"},
+		{name: "help", script: ".ci/nightly --help; .ci/prerelease -h", shows: `(?s)^Makes the long.*--status.*Checks a commit`},
 		{name: "no time", script: ".ci/nightly --time 8", code: 2, shows: "such as 90m"},
 	} {
 		log := filepath.Join(t.TempDir(), "log")
