@@ -131,7 +131,7 @@ func bundleOfServers(t *testing.T, maker string) {
 	tool(t, true, "sh", "-c", "git init -q && git -c user.name=a -c user.email=a@b commit --no-gpg-sign --allow-empty -qm a")
 	const flags = "--cluster . --setting cache=false"
 	w := newWorker(t, maker, flags+" --cover c.out")
-	w.findsTheSame("campaign mixed --seeds 1-6", flags)
+	w.findsTheSame("campaign mixed --seeds 7-12", flags)
 	const view = "--setting=cache=false view mixed --seed "
 	w.run(cli.ExitViolation, "report store", "--bundle .. "+view)
 	w.run(cli.ExitPass, view+"1 --out a.html")

@@ -142,13 +142,14 @@ func TestSeedFileFindsItsCluster(t *testing.T) {
 }
 
 // A fault that is permitted alone strikes in many runs. The report names a permitted fault that never struck.
+// The seeds leave out 6, which has a long history. On the server of init cluster, that costs as much as 100 other runs.
 func TestFewPermittedFaults(t *testing.T) {
 	buildsServers(t)
 	t.Chdir(t.TempDir())
 	command(t, cli.ExitPass, "init cluster")
 	edit("cluster.toml", `except = ["rot"]`, "window = '2s'\nsurvives = ['failed-sync', 'upgrade']") // it has no second build
 	campaign := func(flags string) (report cli.Report) {
-		out := command(t, cli.ExitPass, "campaign mixed --seeds 1-20 --workers 1 --format json --quiet"+flags)
+		out := command(t, cli.ExitPass, "campaign mixed --seeds 7-26 --workers 1 --format json --quiet"+flags)
 		must(0, json.Unmarshal([]byte(out[strings.Index(out, "{\n"):]), &report))
 		return report
 	}
@@ -160,11 +161,11 @@ func TestFewPermittedFaults(t *testing.T) {
 		t.Errorf("these faults never struck: %v", idle)
 	}
 	// Texts have the names of cluster.toml.
-	const rare = "--cluster . campaign mixed --seeds 1-20 --workers 1 --set disk.full=1/1000000 --store store"
+	const rare = "--cluster . campaign mixed --seeds 7-26 --workers 1 --set disk.full=1/1000000 --store store"
 	simrun(t, cli.ExitPass, rare, "faults that never took effect: full-disk")
 	simrun(t, cli.ExitPass, rare+" --format junit", "never injected in 20 runs: full-disk")
 	simrun(t, cli.ExitPass, "report store -v", "- full-disk", "switched off in this night: messages, clock, goroutine, aimed, reset, sigterm,")
-	simrun(t, cli.ExitInconclusive, "--cluster . campaign mixed --seeds 1-10 --faults full-disk --set disk.full=1/1000000", "inconclusive: no fault took effect")
+	simrun(t, cli.ExitInconclusive, "--cluster . campaign mixed --seeds 7-16 --faults full-disk --set disk.full=1/1000000", "inconclusive: no fault took effect")
 	simrun(t, cli.ExitPass, "--cluster . run mixed -v --faults kill", "kill (at any time) ")
 	simrun(t, cli.ExitPass, "--cluster . list disturbances", "sigterm (at a call): a server gets SIGTERM")
 	simrun(t, cli.ExitUsage, "--cluster . run mixed --set faults.kill=1", "kill is a fault, not an option")

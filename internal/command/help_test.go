@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"io"
 	"os"
+	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
@@ -23,6 +24,7 @@ type helpPage struct {
 	command string // "init cluster", or "" for the program
 	text    string
 	wasm    *WebAssembly // nil for simrun
+	opened  *bundle.Flag // if not nil, the command gets this bundle and need not open one
 }
 
 // helpPages returns the helps of all commands of simrun and simrun-hosted.
@@ -53,10 +55,14 @@ func helpPages(t *testing.T) (all []helpPage) {
 type changedSource struct {
 	*source
 	change func(root *cobra.Command)
+	opened *bundle.Flag
 }
 
 func (s changedSource) Extend(root *cobra.Command, given *bundle.Flag, run func(subject.Campaign) error) {
 	s.source.Extend(root, given, run)
+	if s.opened != nil {
+		*given = *s.opened
+	}
 	if s.change != nil {
 		s.change(root)
 	}
@@ -66,7 +72,7 @@ var builtinCatalogue = sync.OnceValue(func() *scenarios.Catalogue { return must(
 
 // run runs a command line in the program of the page. change may be nil.
 func (p helpPage) run(change func(root *cobra.Command), line string, stdout, stderr io.Writer) int {
-	options := cli.Options{Name: "simrun", Source: changedSource{source: newSource(p.wasm), change: change}}
+	options := cli.Options{Name: "simrun", Source: changedSource{source: newSource(p.wasm), change: change, opened: p.opened}}
 	return cli.MainOf(builtinCatalogue(), options, strings.Fields(line), stdout, stderr)
 }
 
@@ -109,7 +115,8 @@ var linesForFlags = map[string]string{
 	"replay": "replay lost.seed", "shrink": "shrink lost.seed", "explain": "explain lost.seed", "view": "view lost.seed",
 	"likelihood": "likelihood lost.seed", "bisect": "bisect lost.seed --good HEAD", "export": "export lost.seed",
 	"report": "report missing", "merge": "merge missing --out merged", "prune": "prune missing",
-	"check": "check missing --model kv", "measure": "measure missing", "powerloss": "powerloss --sector 0",
+	"bundle": "bundle --list missing",
+	"check":  "check missing --model kv", "measure": "measure missing", "powerloss": "powerloss --sector 0",
 }
 
 // refusal matches the errors about a flag that no value and no other flag can mend.
@@ -120,7 +127,9 @@ var listedFlag = regexp.MustCompile(`(?m)^  (?:-\w, |    )(--[\w-]+)(?: (\S+))? 
 
 // complaintAbout gives a flag to the command of the page, and returns what that writes to stderr.
 func (p helpPage) complaintAbout(flag, valueWord string) string {
-	values := map[string]string{"--cluster": ".", "--format": "json", "duration": "1s", "NAME=VALUE": "A=b", "PROCESS@TIME": "n1@1s"}
+	values := map[string]string{
+		"--bundle": "unpacked", "--cluster": ".", "--format": "json", "duration": "1s", "NAME=VALUE": "A=b", "PROCESS@TIME": "n1@1s",
+	}
 	line := cmp.Or(linesForFlags[p.command], p.command)
 	if flag == "--env" {
 		line = strings.Replace(line, "lost.seed", "tests.seed", 1)
@@ -133,8 +142,23 @@ func (p helpPage) complaintAbout(flag, valueWord string) string {
 	return complaint.String()
 }
 
+// openBundle writes a folder with a bundle of only this program. A command checks some flags only after it has opened
+// its bundle. That hashes the program twice, so the commands share the result.
+func openBundle(t *testing.T, folder string) *bundle.Flag {
+	simrun(t, cli.ExitPass, "bundle -o bundle.tar.gz")
+	must(0, os.Mkdir(folder, 0o755))
+	if out, err := exec.Command("tar", "-xzf", "bundle.tar.gz", "-C", folder).CombinedOutput(); err != nil {
+		t.Fatalf("tar: %v: %s", err, out)
+	}
+	flag := &bundle.Flag{Path: folder}
+	must(flag.Open())
+	flag.Close() // a folder stays open; this only resets the origin of the process
+	return flag
+}
+
 func TestHelpsListOnlyFlagsThatAreTaken(t *testing.T) {
 	enterReleased(t)
+	opened := openBundle(t, "unpacked")
 	t.Setenv("PATH", "") // so no command builds a program
 	ofTests := strings.Replace(string(must(os.ReadFile("lost.seed"))), "--faults=power", "--package=mine", 1)
 	must(0, os.WriteFile("tests.seed", []byte(ofTests), 0o644))
@@ -144,6 +168,10 @@ func TestHelpsListOnlyFlagsThatAreTaken(t *testing.T) {
 			continue // only --program is new there
 		}
 		for _, flag := range listedFlag.FindAllStringSubmatch(page.text, -1) {
+			page.opened = nil
+			if flag[1] == "--bundle" {
+				page.opened = opened
+			}
 			if complaint := page.complaintAbout(flag[1], flag[2]); refusal.MatchString(complaint) {
 				t.Errorf("%s: the help lists %s: %s", page.command, flag[1], complaint)
 			}

@@ -58,7 +58,7 @@ func TestTheCommandForAnOutageHasTheFlagsOfItsCampaign(t *testing.T) {
 	simrun(t, cli.ExitPass, "init cluster")
 	edit("cluster.toml", "-data=/data", "-data=${setting folder}")
 	edit("cluster.toml", "[settings]", "[settings]\nfolder = { values = ['/data', '/data/.'] }")
-	simrun(t, cli.ExitPass, "--cluster . --setting folder=/data/. --faults kill campaign mixed --seeds 1-10 --store nights")
+	simrun(t, cli.ExitPass, "--cluster . --setting folder=/data/. --faults kill campaign mixed --seeds 7-16 --store nights")
 	const view = " --cluster=. --faults=kill --setting=folder=/data/. view mixed --seed "
 	simrun(t, cli.ExitPass, "report nights", view)
 	simrun(t, cli.ExitPass, "--cluster . --faults power report nights", view)

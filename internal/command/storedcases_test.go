@@ -65,6 +65,6 @@ func TestStoreCarriesItsCasesOver(t *testing.T) {
 
 	// The store cannot see that the source has changed with the runtime.
 	edit("sim/server/main.go", "check(f.Close())", "check(f.Sync()); check(f.Close())")
-	simrun(t, cli.ExitPass, "--cluster . --faults power campaign mixed --seeds 1-60 --store unmeasured --night 2", "cannot tell 1")
+	simrun(t, cli.ExitPass, "--cluster . --faults power campaign mixed --seeds 7-66 --store unmeasured --night 2", "cannot tell 1")
 	simrun(t, cli.ExitPass, "report unmeasured LIN", "other builds: 0 of the 13", "newer runtime in night 2", "cannot tell (before: not measured; now: 0 of 100 similar runs)")
 }
