@@ -15,8 +15,11 @@ const storedFinding = "LIN/not-linearizable: get missed a write"
 
 // enterReleased enters a copy of files that commit 42a42530 has written. Their server is that of init cluster, without the
 // sync of its file.
-func enterReleased(t *testing.T) {
-	released := must(filepath.Abs("testdata/42a42530"))
+func enterReleased(t *testing.T) { enterFilesOf(t, "42a42530") }
+
+// enterFilesOf is enterReleased for any commit with a folder in testdata.
+func enterFilesOf(t *testing.T, commit string) {
+	released := must(filepath.Abs(filepath.Join("testdata", commit)))
 	t.Chdir(t.TempDir())
 	simrun(t, cli.ExitPass, "init cluster")
 	must(0, os.Remove("cluster.toml"))

@@ -2,12 +2,13 @@
 
 package command
 
-// These cases are of runtime 1, which only amd64 has.
+// These cases are from amd64, and some are of runtime 1, which only amd64 has.
 
 import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -74,11 +75,33 @@ func TestReleasedIdentitiesLeadToTheNewOnes(t *testing.T) {
 	simrun(t, cli.ExitViolation, "report other", "Other violations of the failing runs", "no журнал, in 1 run")
 }
 
+// Commit a7cda2a8 has written these files, with run.behaviour 4. Their server is that of enterReleased.
+func TestReleasedFilesOfEachSystemKeepTheirResults(t *testing.T) {
+	buildsServers(t)
+	enterFilesOf(t, "a7cda2a8")
+	const lost, count = "LIN/not-linearizable: a write was lost after a power loss", `TestCount: t.Error("the count is wrong")`
+	simrun(t, cli.ExitViolation, "replay core.seed", "core.seed: reproduced", "DUR/vote-not-on-disk", "this is the same run")
+	simrun(t, cli.ExitViolation, "replay lost.seed --search 0", "lost.seed: reproduced", lost)
+	out := simrun(t, cli.ExitViolation, "replay test.seed --search 0", "test.seed: reproduced", count)
+	hasSameGo := strings.HasPrefix(runtime.Version(), "go1.26") // another standard library makes other calls
+	if hasSameGo && !strings.Contains(out, "digest 66424cba1db61682,") {
+		t.Errorf("the Go test has another run:\n%s", out)
+	}
+	simrun(t, cli.ExitPass, "explain test.record", "the count is wrong", "a new goroutine waits 9.39ms")
+	simrun(t, cli.ExitPass, "test . --runs 100 --workers 1 --shrink 0 --known known.toml", "known, not counted: TEST/failed: "+count)
+
+	const night = "--cluster . --faults power campaign calm --seeds 1 --shrink 0 --format json --store store --night "
+	simrun(t, cli.ExitViolation, "report store", "Night 2027-01-03", "1 new finding", lost)
+	simrun(t, cli.ExitViolation, night+"2027-01-04", `"outcome": "reproduced"`)
+	simrun(t, cli.ExitViolation, "report store", "Night 2027-01-04", "1 seen before")
+	simrun(t, cli.ExitPass, night+"2027-01-05 --known known.toml", `"outcome": "reproduced"`)
+}
+
 // Each case is from a campaign that its release passed with that known list.
 func TestReleasedKnownListsStayGreen(t *testing.T) {
 	buildsServers(t)
 	t.Chdir("testdata/greenlists")
-	for _, release := range []string{"7ad81bb7", "57fe1b96"} {
+	for _, release := range []string{"7ad81bb7", "57fe1b96", "a7cda2a8"} {
 		for _, bug := range []string{"no-sync", "ignores-errors", "unsynced-header"} {
 			replay := "replay " + release + "/" + bug + ".seed"
 			simrun(t, cli.ExitViolation, replay)

@@ -10,14 +10,18 @@ import (
 	"raftsim/scenarios/campaign"
 )
 
-// Commit 57fe1b96 has written these cases for the correct small server. Most have random faults, so they also keep the search.
+// Released commits have written these cases for the correct small server. Most have random faults, so they also keep the search.
 // A failure means that users' files get other runs: give the change a field in package behaviour, and do not renew the files.
 func TestReleasedCasesKeepTheirSteps(t *testing.T) {
 	enterRoot(t)
 	server := must(buildSubject(t.Context(), must(allSuites()[0].load(t.Context()))))
-	names := must(filepath.Glob(filepath.Join(benchData, "57fe1b96", "*.seed")))
-	if len(names) == 0 {
-		t.Fatal("the cases are missing")
+	var names []string
+	for _, commit := range []string{"57fe1b96", "a7cda2a8"} {
+		cases := must(filepath.Glob(filepath.Join(benchData, commit, "*.seed")))
+		if len(cases) == 0 {
+			t.Fatalf("the cases of %s are missing", commit)
+		}
+		names = append(names, cases...)
 	}
 	hasSameGo := strings.HasPrefix(runtime.Version(), "go1.26") // another standard library makes other calls
 	for _, name := range names {

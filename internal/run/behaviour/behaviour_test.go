@@ -30,6 +30,11 @@ func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
 	version2 := asVersion1(search3)
 	version2.Version, version2.SnapshotHooks, version2.WritePoints, version2.Snapshots = 2, true, true, true
 	version2.MapsCache, version2.CleanLines, version2.Rereads = true, true, true
+	version3 := version2
+	version3.Version, version3.EvenPorts, version3.AIO, version3.KnowsPackages = 3, true, true, true
+	version3.WritesToReread, version3.WatchesOweReads, version3.WritePointsInC, version3.Yields = true, true, true, true
+	version4 := version3
+	version4.Version, version4.DirectWritesWait, version4.LastDelete = 4, true, true
 	for _, c := range []struct {
 		keys Keys
 		want Behaviour
@@ -43,6 +48,8 @@ func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
 		{Keys{Runtime: 2, Revision: 2, Lines: append(switches, lineOf(PurposeSearch, 3))}, search3},
 		{Implied(1), asVersion1(search3)},
 		{Implied(2), version2},
+		{Implied(3), version3},
+		{Implied(4), version4},
 		{Keys{Version: 1, Runtime: 2, Revision: 2, IsCalm: true}, asVersion1(calm)},
 	} {
 		if diff := cmp.Diff(c.want, Of(c.keys)); diff != "" {
