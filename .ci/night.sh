@@ -128,8 +128,14 @@ run_piece() {
 
 log_of() { echo "$night/logs/${1//\//-}.log"; }
 
-# supersedes NEW OLD tells whether a commit contains an older one, or whether a rebase has taken the older one out of all branches.
-supersedes() { git merge-base --is-ancestor "$2" "$1" 2>/dev/null || [ -z "$(git for-each-ref --contains "$2" refs/heads 2>/dev/null)" ]; }
+# supersedes NEW OLD tells whether a commit contains an older one, or stands in its place: a rebase has taken OLD out of all branches and
+# tags, and NEW was made later. It is false for a commit that this checkout lacks.
+supersedes() {
+	git merge-base --is-ancestor "$2" "$1" 2>/dev/null && return
+	git cat-file -e "$2^{commit}" 2>/dev/null && ! git merge-base --is-ancestor "$1" "$2" &&
+		[ -z "$(git for-each-ref --contains "$2" refs/heads refs/tags)" ] &&
+		[ "$(git log -1 --format=%ct "$1")" -ge "$(git log -1 --format=%ct "$2")" ]
+}
 
 # note_result PIECE TEXT replaces the line of a piece in one step. It keeps all other lines, even those that read_results refuses.
 note_result() {

@@ -76,7 +76,11 @@ runs_of() {
 		awk -F'"' '{ print $4, $8, $(NF - 1) }'
 }
 
-replay_folder() (copy_examples "$work/folder" && cd "$work/folder" && campaign "$1" . out "$server_seeds")
+# With its usual cache, simrun would not link the programs again.
+replay_folder() (
+	before=(env GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$work/cache")
+	copy_examples "$work/folder" && cd "$work/folder" && campaign "$1" . out "$server_seeds"
+)
 
 replay_user() (
 	copy_examples "$work/user" && chown -R nobody "$work/user" && chmod a+rx "$work" "$work/simrun" || return
@@ -103,7 +107,7 @@ with_memory() {
 	job=$!
 	while sleep 0.25 && kill -0 "$job" 2>/dev/null; do
 		[ ! -s "$work/pid" ] || ps -o rss=,comm= -p "$(<"$work/pid")" --ppid "$(<"$work/pid")" |
-			awk '{ sum += $1 } $2 == "guest" { guests++ } END { if (guests) print int(sum / 1024) }'
+			awk '{ sum += $1 } $2 == "guest" { guests++ } END { if (guests) print int(sum / 1024) }' || true # the worker may just have ended
 	done >"$work/memory"
 	wait "$job" || return
 	awk -v runs="$memory_runs" -v limit="$memory_limit" '

@@ -42,7 +42,7 @@ is_checked_commit() { [ "$(git rev-parse HEAD)" = "$checked_commit" ] && [ -z "$
 
 # run_stages [NAME...] runs the named stages, or all in $stages, also after one has failed. It ends with a table.
 run_stages() {
-	local name failed interrupted=''
+	local name failed unchecked=() interrupted=''
 	for name in "$@"; do
 		if [[ " ${stages[*]} " != *" $name "* || $name == *" "* ]]; then
 			echo "$0: there is no stage \"$name\". The stages are: ${stages[*]}" >&2
@@ -50,6 +50,7 @@ run_stages() {
 		fi
 	done
 	[ $# -gt 0 ] || set -- "${stages[@]}"
+	set -- $(printf '%s\n' "$@" | awk '!seen[$0]++') # the table has one line for each name
 
 	echo "$(go version), $(getconf _NPROCESSORS_ONLN 2>/dev/null || echo '?') cores"
 	touch "$common"/{table,skipped}
@@ -79,7 +80,8 @@ run_stages() {
 		echo "INCOMPLETE after ${SECONDS}s: install what the skipped checks need, and run $0 again"
 		exit 3
 	fi
-	echo "PASSED in ${SECONDS}s"
+	for name in "${stages[@]}"; do [ -z "$passes" ] || [ -e "$passes/$name" ] || unchecked+=("$name"); done
+	echo "PASSED in ${SECONDS}s${unchecked[0]:+, but these stages have not passed on this commit: ${unchecked[*]}}"
 }
 
 # check_stage NAME runs a stage, and adds its line to the table.

@@ -56,6 +56,11 @@ func TestNightsKeepTheirResultsAcrossCommits(t *testing.T) {
 			name:   "a pass on another branch leaves the failure",
 			script: "git checkout -q HEAD~2; .ci/nightly --time 1s one/b; code=$?; git checkout -q -; exit $code", ran: "b", code: 1, shows: "passed, but the failure",
 		},
+		{
+			name:   "a pass before a commit without a branch leaves it too",
+			script: `git clone -q . "$LOG.clone"; cd "$LOG.clone"; branch=$(git branch --show-current); git checkout -q HEAD~2; git branch -qD "$branch"; .ci/nightly --time 1s one/b`,
+			ran:    "b", code: 1, shows: "but the failure",
+		},
 		{name: "a file from Windows", script: `sed -i -e '1d' -e '2s/^/\xef\xbb\xbf/' -e 's/$/\r/' "$RAFTSIM_NIGHT/results.txt"; .ci/nightly --status`, code: 1, shows: "--time 1s one/b"},
 		{name: "a failure stops a release", script: "rm b" + save + release, code: 1, shows: `FAILED on \w+: one/b\s+its log: .*\s+to repeat it: +RAPID_SEED=\d+`},
 		{name: "a skip is no pass", script: "echo 'skip it because' >b" + save + night + " one/b", ran: "b", code: 1, shows: "SKIPPED it"},
@@ -64,7 +69,7 @@ func TestNightsKeepTheirResultsAcrossCommits(t *testing.T) {
 		{name: "a broken commit does not end a night", script: ages + `echo "(cd '$PWD' && echo 'if' >>.ci/checks.sh && git add . && ` + commit + `)" >b` + save + night, ran: "b c a"},
 		{name: "its revert", script: "git checkout -q HEAD~ .ci && rm b" + save},
 		{name: "a shallow clone", script: `git clone -q --depth 3 "file://$PWD" "$LOG.clone"; cd "$LOG.clone"; sed -i 's/^released=.*/released=(0123456789ab)/' .ci/checks.sh; .ci/nightly --status`, shows: "0 of 3"},
-		{name: "all have passed", script: release, shows: "0 of 3 pieces"},
+		{name: "all have passed", script: release, shows: "(?s)0 of 3 pieces.*have not passed on this commit: run quick"},
 		{name: "the time ends a night", script: "echo 'sleep 1' >b" + save + ages + ".ci/nightly --time 1s", ran: "b"},
 		{
 			name:   "each piece gets the newest commit",

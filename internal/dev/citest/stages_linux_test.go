@@ -79,9 +79,9 @@ func TestStagesRunSideBySide(t *testing.T) {
 		meet() { touch "$1"; timeout 60 sh -c "until [ -e $2 ]; do sleep 0.01; done"; }
 		stage_a() { meet a b; skip it because; }
 		stage_b() { meet b a; }
-		stage_c() { false; true; }
+		stage_c() { [ -e c ] || { touch c; false; }; true; }
 		stage_d() { eval "$LAST"; }
-		run_stages`
+		run_stages a b c c d`
 	for last, want := range map[string][]string{
 		"true":               {"a skipped a check", "b passed", "c FAILED with exit code 1", "d passed", "To repeat: bash c |"},
 		"kill $$; sleep 600": {"d FAILED: ended by a signal"},

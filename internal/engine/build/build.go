@@ -129,6 +129,7 @@ func (b *builder) buildWith(changes []changedPackage) (*program.Executable, erro
 type builder struct {
 	ctx          context.Context
 	listed       listing // from selectInputs
+	unlisted     error   // why listed is empty; it counts only after the compiler, which says better what is wrong
 	packages     packageList
 	source       Source
 	dir, program string
@@ -220,7 +221,7 @@ func (b *builder) selectInputs() error {
 	if !strings.HasPrefix(tools.Version, "go1.26") && !strings.HasPrefix(tools.Version, "go1.27") {
 		return &UnsupportedError{GoVersion, tools.Version}
 	}
-	b.listed, _ = b.readListing("-e") // the compiler says better what is wrong
+	b.listed, b.unlisted = b.readListing("-e")
 	return nil
 }
 
@@ -337,7 +338,7 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	} else {
 		err = b.compileWithoutC(args, output)
 	}
-	if err != nil {
+	if err := cmp.Or(err, b.unlisted); err != nil {
 		return nil, err
 	}
 	hash, err := hashOfProgram(output)
