@@ -136,8 +136,8 @@
 // answers it together with the missing one. It takes the missing one for lost, and says so, after
 // an eighth of the heartbeat interval, when a second append shows the same gap, or when the leader
 // asks with an empty append. After a stretch with 16 more early appends than fitting ones, the
-// follower keeps a whole window of them for the rest of the term. A second append behind a gap then
-// causes no refusal, and a further gap may show only with the next append or heartbeat.
+// follower keeps a whole window of them for the rest of the term. A second or an empty append behind
+// a gap then causes no refusal, and a further gap may show only with the next append or heartbeat.
 //
 // # Snapshots
 //

@@ -223,7 +223,13 @@ func (r *Raft) addCommit(m *Message) {
 // learnCommit uses the commit index from addCommit. The sender knows that the entry (Commit,
 // CommitTerm) is committed. If this log has that entry, it also has the same entries before it (Log
 // Matching).
+//
+// Only leaders from the term of a commitment on must have its entry (paper figure 8). So a server
+// must not learn it in an earlier term, in which it still obeys leaders that may replace the entry.
 func (r *Raft) learnCommit(m *Message) {
+	if m.highestTermOfSender() > r.term {
+		return
+	}
 	if r.role == StateLeader || m.CommitTerm == 0 || m.Commit <= r.log.commit || !r.log.matches(m.Commit, m.CommitTerm) {
 		return
 	}
@@ -231,6 +237,16 @@ func (r *Raft) learnCommit(m *Message) {
 	if r.role != StateFollower && !r.promotable() {
 		r.becomeFollower(r.term, None) // its removal is committed, so it is no longer needed
 	}
+}
+
+// highestTermOfSender returns the latest term in which the sender can have been. A request for a
+// pre-vote names the term after that of its sender, and a granted pre-vote repeats that term. Neither
+// brings the receiver into it.
+func (m *Message) highestTermOfSender() uint64 {
+	if m.Type == MsgPreVote {
+		return m.Term - 1
+	}
+	return m.Term
 }
 
 // recordContact updates the last contact with a follower from the round that it has answered.

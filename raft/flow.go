@@ -72,7 +72,13 @@ func (r *Raft) writable() uint64 {
 
 // committable returns the last entry that the next Ready may contain for the state machine. It
 // checks only the limits that count entries.
+//
+// Entries wait while the write of a new term does. Otherwise a snapshot could outlast that term in
+// a crash, and the server would know a commitment of a later term than its own (see learnCommit).
 func (r *Raft) committable() uint64 {
+	if r.term != r.handedHS.Term {
+		return r.log.applying
+	}
 	return min(r.log.appliable(), r.log.applying+uint64(r.cfg.MaxCommittedPerReady), r.log.applied+uint64(r.cfg.MaxApplying))
 }
 

@@ -6,8 +6,9 @@ package raft
 // the missing one arrives.
 //
 // The follower assumes that the missing append is lost, and tells the leader, in three cases: it
-// has not arrived within an eighth of the heartbeat interval, a second append shows the same gap
-// and reorderBuffer does not take it, or the leader asks with an append without entries.
+// has not arrived within an eighth of the heartbeat interval, a second append shows the same gap,
+// or the leader asks with an append without entries. Once reorderBuffer is in use, only the first
+// case counts.
 type overtaking struct {
 	// Term is 0 if there is no append. Entries and their data are copies.
 	message Message
@@ -26,7 +27,8 @@ type agreed struct{ term, epoch uint64 }
 // still searching for that point needs an answer.
 func (r *Raft) keepOvertaking(m *Message) bool {
 	k := &r.overtaking
-	if len(m.Entries) == 0 || m.Index <= r.log.lastIndex() || r.agreed != (agreed{r.term, m.Epoch}) {
+	asks := len(m.Entries) == 0 && r.reorder.excess < keepAfter
+	if asks || m.Index <= r.log.lastIndex() || r.agreed != (agreed{r.term, m.Epoch}) {
 		return false
 	}
 	isBuffered := r.bufferEarly(m)

@@ -68,3 +68,18 @@ func TestReorderBufferHoldsOneWindow(t *testing.T) {
 		expect(t, "two fit again", c.tell(appendOf(6), appendOf(7)))
 	}
 }
+
+// The heartbeats of reads make a leader send many empty appends, and these overtake others too.
+func TestReorderBufferKeepsEmptyAppends(t *testing.T) {
+	c := bufferingFollower(t, testConfig())
+	empty := Message{Type: MsgApp, From: 2, Term: 1, Round: 1, Index: 3, LogTerm: 1}
+	wait := func() []Message {
+		c.now += int64(testConfig().HeartbeatInterval)
+		c.node(1).r.Tick(c.now)
+		return c.tell()
+	}
+	expect(t, "beside a kept append", c.tell(empty))
+	expect(t, "that append is refused in time", wait(), "n1>n2 app-resp t1 rejected 99 hint 1/1 round 1")
+	expect(t, "alone", c.tell(empty))
+	expect(t, "a loss still shows", wait(), "n1>n2 app-resp t1 rejected 3 hint 1/1 round 1")
+}

@@ -346,7 +346,8 @@ type Ready struct {
 	// are durable.
 	Dependent []Message
 	// Committed are entries for the state machine. The host applies them in order, after it has
-	// issued the write. They are already durable on this server.
+	// issued the write. They are already durable on this server. Their effect, such as a snapshot,
+	// must not become durable before the hard state of this Ready and of earlier ones.
 	Committed []Entry
 	// Reads are answers to calls of ReadIndex.
 	Reads []ReadState
