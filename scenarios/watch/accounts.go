@@ -17,7 +17,8 @@ import (
 //	commands.go, readreplies.go  replies to clients, and the places of those who wait
 //	questions.go                 questions of a host for a read index
 //	answers.go                   answers to other servers
-//	windows.go                   limits of appends and of parts of snapshots
+//	windows.go                   limits of appends
+//	chunks.go                    the transfer of a snapshot
 //	awaited.go                   commitments that a follower waits for
 //	pages.go                     limits of proposals, writes and entries to apply
 //	snapshots.go                 the distance of snapshots, and the entries that a log retains

@@ -142,7 +142,8 @@ func (n *Server) owesAnswer(m *raft.Message, st *raft.Status) bool {
 	follows := st.Term == m.Term && st.Lead == m.From
 	switch {
 	case follows && m.Type == raft.MsgApp:
-		return len(m.Entries) == 0 || m.Index <= st.LastIndex // it may keep an append that came too early
+		asks := len(m.Entries) == 0 && !(a.ownCore && n.beliefs.early.isReordered(m.Term))
+		return asks || m.Index <= st.LastIndex // it may keep an append that came too early
 	case follows && m.Type == raft.MsgHeartbeat:
 		return true
 	case !a.ownCore:

@@ -2,6 +2,7 @@ package watch
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftsim/checker"
@@ -17,10 +18,14 @@ type truths struct {
 	judged         bool // the run has all watchers that these judges need
 	configurations []appliedConfiguration
 	changes        []wantedChange
+	lateCommits    []raft.EntryID // the commit index and the term of each leader that has committed what a later one had
 }
 
 func (t *truths) reset(s *Selection) {
-	*t = truths{judged: !s.NoReactions && !s.NoRequests && !s.NoStates, configurations: t.configurations[:0], changes: t.changes[:0]}
+	*t = truths{
+		judged:         !s.NoReactions && !s.NoRequests && !s.NoStates,
+		configurations: t.configurations[:0], changes: t.changes[:0], lateCommits: t.lateCommits[:0],
+	}
 }
 
 // comparesWithTruth reports whether one of these judges reports the rule.
@@ -29,7 +34,10 @@ func comparesWithTruth(rule string) bool {
 	case "append-not-from-log", "log-overstated", "uncommitted-announced", "incarnation-repeated", "commit-understated", "commit-not-learned",
 		"fitting-append-refused", "vote-refused-without-reason", "lost-election-continued", "accepted-during-transfer", "transfer-not-as-asked",
 		"transfer-disregarded", "snapshot-not-as-asked", "snapshot-not-finished", "needless-announcement", "old-snapshot-kept",
-		"change-differs", "committed-config-differs", "leader-not-elected", "answered-twice":
+		"change-differs", "committed-config-differs", "leader-not-elected", "answered-twice",
+		"commit-of-later-term", "vote-after-restart", "vote-during-lease", "vote-while-abstaining", "answer-as-former-member",
+		"lease-during-transfer", "read-name-repeated", "read-not-confirmed", "read-before-own-commit",
+		"chunk-without-need", "chunk-held-back", "entries-removed-too-early", "wrong-chunk-stored", "acts-during-install":
 		return true
 	}
 	return strings.HasSuffix(rule, "-untrue")
@@ -40,9 +48,12 @@ type beliefs struct {
 	incarnation uint64
 	syncs       uint64         // of the disk that it has handled, or that were submitted before it began
 	startedAt   int64          // by the clock of its machine
+	hadTerm     bool           // its disk had a term then
+	promised    heard          // the newest message of a leader that it has answered; a lease may count from there
 	hardState   raft.HardState // the last one that it was asked to write
 	lead        uint64         // of its last status
 	commit      uint64         // of its last Ready
+	learned     uint64         // the commit index of its last status
 	applied     uint64         // the last entry in its state machine
 	configured  bool           // its state machine has a configuration
 	inForce     roles          // its newest configuration that the judges know
@@ -81,7 +92,7 @@ func (n *Server) beliefsBegin(initial *raft.InitialState) {
 	joining := initial.ConfState.IsEmpty() || initial.JoinedAfter > 0
 	n.beliefs = beliefs{
 		incarnation: initial.Incarnation, syncs: n.beliefs.syncs, startedAt: n.host.LocalTime(), hardState: initial.HardState, applied: initial.Applied,
-		lost: initial.Lost, joining: joining, outside: joining && last <= initial.JoinedAfter,
+		hadTerm: initial.HardState.Term != 0, lost: initial.Lost, joining: joining, outside: joining && last <= initial.JoinedAfter,
 		snapshot: ownSnapshot{newest: initial.Snapshot.Index},
 	}
 	n.beliefs.hardState.Commit = min(initial.HardState.Commit, last) // damage may have taken committed entries
@@ -108,9 +119,11 @@ func (n *Server) judgeReady(rd *raft.Ready, st *raft.Status) {
 		if rd.Ticket != 0 {
 			n.judgeHardState(rd, st)
 		}
+		n.judgeLeaseInTransfer(st)
+		n.judgeInstallation(rd)
 	}
 	for i := range rd.Chunks {
-		b.received.add(&rd.Chunks[i])
+		n.chunkStored(&rd.Chunks[i], st.Term)
 	}
 	if rd.Snapshot != nil {
 		b.snapshot.installing = true
@@ -133,6 +146,9 @@ func (n *Server) judgeStatus(st *raft.Status) {
 	if !w.truths.judged {
 		return
 	}
+	if w.config.OwnCore && st.Commit > b.learned {
+		n.judgeTermOfCommitment(st)
+	}
 	if st.Lead != b.lead {
 		b.lead = st.Lead
 		if st.Lead != raft.None && st.Lead != w.judges.Leader(st.Term) && st.Role != raft.StateLeader {
@@ -147,6 +163,26 @@ func (n *Server) judgeStatus(st *raft.Status) {
 	}
 	if b.joining || b.lost.Term != 0 {
 		n.noteReturn(st)
+	}
+	if st.Role != raft.StateFollower && (st.Replacing || b.snapshot.installing) {
+		n.actsDuringInstall("stands for election")
+	}
+}
+
+// judgeTermOfCommitment is called when the commit index of a server has risen, or is that of a start. A leader
+// of its term or an earlier one must have committed that entry. Other cores may cope with a later one.
+func (n *Server) judgeTermOfCommitment(st *raft.Status) {
+	t, b := &n.watcher.truths, &n.beliefs
+	b.learned = st.Commit
+	line, known := n.watcher.judges.LedgerAt(st.Commit)
+	covers := func(late raft.EntryID) bool { return late.Term <= st.Term && late.Index >= st.Commit }
+	switch {
+	case !known, line.Term <= st.Term, n.health.damaged:
+	case st.Role == raft.StateLeader || b.lead == n.id: // it was deposed, and has got late acknowledgements
+		t.lateCommits = append(t.lateCommits, raft.EntryID{Index: st.Commit, Term: st.Term})
+	case !slices.ContainsFunc(t.lateCommits, covers):
+		n.untrue(checker.StateMachineSafety, "commit-of-later-term", "is in term %d and knows that entry %d/t%d is committed. That happened in term %d, so a leader that it still obeys may lack the entry",
+			st.Term, st.Commit, line.EntryTerm, line.Term)
 	}
 }
 

@@ -13,13 +13,15 @@ import (
 
 // earlyRounds covers the appends of a term that arrived before the entry in front of them. The answer to
 // another append may be about one of them.
-type earlyRounds struct{ term, first, last uint64 }
+type earlyRounds struct {
+	term, first, last uint64
+	count             int
+}
 
-// receivedPart is the beginning of a snapshot that a server has stored.
-type receivedPart struct{ index, term, bytes uint64 }
-
-func (p *receivedPart) add(c *raft.Chunk) {
-	*p = receivedPart{c.Index, c.Term, c.Offset + uint64(len(c.Data))}
+// isReordered reports whether so many appends of a term were early that package raft may keep even an empty one.
+func (e *earlyRounds) isReordered(term uint64) bool {
+	const keepAfter = 16 // as in package raft
+	return e.term == term && e.count >= keepAfter
 }
 
 // requestBegins is called before the server handles a message.
@@ -39,15 +41,20 @@ func (n *Server) requestEnds(m *raft.Message) {
 	case raft.MsgApp, raft.MsgSnap:
 		if e := &b.early; m.Index > n.reported.last && m.Type == raft.MsgApp && m.Term >= e.term {
 			if e.term != m.Term {
-				*e = earlyRounds{m.Term, m.Round, m.Round}
+				*e = earlyRounds{term: m.Term, first: m.Round, last: m.Round}
 			}
 			e.first, e.last = min(e.first, m.Round), max(e.last, m.Round)
+			e.count++
 		}
 		if (b.joining || b.lost.Term != 0) && n.isAlive() { // the log may change without a Ready
 			n.noteReturn(n.freshStatus())
 		}
 		if m.Quiet && m.Commit > b.commit && n.isAlive() {
 			n.judgeQuietAppend(m)
+		}
+	case raft.MsgSnapResp:
+		if n.isAlive() {
+			n.judgeNextChunk(m)
 		}
 	case raft.MsgVote, raft.MsgTimeoutNow:
 		if (m.Transfer || m.Type == raft.MsgTimeoutNow) && n.isAlive() {
@@ -118,6 +125,10 @@ func (n *Server) judgeFollowerAnswer(q, m *raft.Message, st *raft.Status) {
 	both := q.Type == raft.MsgApp && !m.Reject && b.early.term == q.Term && b.early.first <= m.Round && m.Round <= b.early.last
 	if m.Epoch != q.Epoch || m.Round != q.Round && !both {
 		n.wrongAnswer(q, m, "an answer repeats the round and the epoch")
+	}
+	n.judgeAddressee(q)
+	if n.heard.term == q.Term && n.heard.round == q.Round {
+		b.promised = n.heard
 	}
 	if q.Type == raft.MsgSnap {
 		n.judgeSnapshotAnswer(q, m, st)
@@ -200,26 +211,19 @@ func (n *Server) judgeVoteAnswer(q, m *raft.Message, st *raft.Status) {
 		if m.Term != q.Term || q.Term < st.Term {
 			n.wrongAnswer(q, m, "a vote is for the term of its request")
 		}
+		n.judgeRightToVote(q, st)
 		return
 	}
 	free := st.Vote == q.From || st.Vote == raft.None && st.Lead == raft.None
 	if q.Term > st.Term {
 		free = st.Role != raft.StateLeader
 	}
-	// A server that joins votes for a candidate that means the new member.
-	abstains := st.Abstaining && (n.beliefs.lost.Term != 0 || q.Epoch <= n.joinedAfter)
 	last := raft.EntryID{Index: st.LastIndex, Term: st.LastTerm}
-	if q.Term < st.Term || !free || abstains || last.NewerThan(raft.EntryID{Index: q.Index, Term: q.LogTerm}) || n.mayBeSilent() || n.mayHavePromised(q) {
+	if q.Term < st.Term || !free || n.abstainsFrom(q, st) || last.NewerThan(raft.EntryID{Index: q.Index, Term: q.LogTerm}) || n.mayBeSilent() || n.mayHavePromised(q) {
 		return
 	}
 	n.untrue(checker.Liveness, "vote-refused-without-reason", "refuses n%d a %v in term %d. It has given no other vote, and its log ends with entry %d/t%d, that of n%d with %d/t%d",
 		q.From, q.Type, q.Term, last.Index, last.Term, q.From, q.Index, q.LogTerm)
-}
-
-// mayBeSilent reports whether a lease may still depend on the process before this one.
-func (n *Server) mayBeSilent() bool {
-	c := &n.watcher.config.Raft
-	return c.LeaseReads && n.host.Restarted() && n.host.LocalTime()-n.beliefs.startedAt <= int64(c.ElectionTimeout)
 }
 
 // mayHavePromised reports whether a lease may forbid the server to grant a request of its own term. If the

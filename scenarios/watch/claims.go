@@ -41,6 +41,9 @@ func (n *Server) judgeClaims(m *raft.Message, st *raft.Status) {
 		if own && (m.To != st.Lead || m.Term != st.Term) {
 			n.untrue(checker.Liveness, "request-untrue", "asks n%d in term %d for a read index, but it follows n%d in term %d", m.To, m.Term, st.Lead, st.Term)
 		}
+		if own {
+			n.judgeReadName(m)
+		}
 	default:
 		n.judgeAnswerClaims(m, st)
 	}
@@ -172,6 +175,7 @@ func (n *Server) judgeCandidateClaims(m *raft.Message, st *raft.Status) {
 			m.To, m.Type, m.Term, m.Index, m.LogTerm, m.Transfer, term, last.Index, last.Term, invited)
 	}
 	n.judgeSharedCommit(m, st.Commit)
+	n.judgeSilenceAfterRestart(n.id, m.Term)
 	if !b.ballots.asking {
 		b.ballots = ballots{asking: true, counted: true, role: role, term: st.Term}
 	}

@@ -154,9 +154,7 @@ func (w *Watcher) judgeFinalReads() {
 			break
 		}
 	}
-	// A client may try every server before it finds the only one that answers. The others may be
-	// spares, or may have lost their disks.
-	round := time.Duration(len(w.servers)+2) * w.config.AttemptTimeout
+	round := time.Duration(w.attemptsToFindServer(voters|learners)) * w.config.AttemptTimeout
 	full := slices.ContainsFunc(w.servers, (*Server).lackedPlaces)
 	for i, cl := range w.clients {
 		if owed := cl.Owed(); owed > 0 && cl.Wrote() && w.readIsOverdue(cl.LastBegin(), round, full) && !w.excusesWait(cl) {
@@ -166,6 +164,18 @@ func (w *Watcher) judgeFinalReads() {
 			break
 		}
 	}
+}
+
+// attemptsToFindServer returns how many attempts a client may need to reach the only server that answers. It may try all
+// others first. Spares and servers without a disk stay silent, and each front must learn that by itself.
+func (w *Watcher) attemptsToFindServer(members faults.Side) int {
+	attempts := len(w.servers) + 2
+	for _, n := range w.servers {
+		if !members.Has(n.proc) || !n.host.Running() {
+			attempts += max(len(w.fronts)-1, 0)
+		}
+	}
+	return attempts
 }
 
 // A server keeps the place of a read whose question to the leader was lost for lostReadTimeouts

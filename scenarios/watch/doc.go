@@ -43,6 +43,7 @@
 //     appends that overtake each other, and readrounds.go how many messages reads cost.
 //   - beliefs.go, claims.go, claimedanswers.go and claimedreplies.go compare with the truth what servers
 //     believe and tell. outcomes.go and handovers.go judge what an operator gets.
+//   - restarts.go judges whether a server respects what it may have promised before a restart.
 //   - periodic.go checks what a cluster must do without being asked.
 //   - deadlines.go checks what must be true after the faults, conclude.go what remains at the end.
 //

@@ -26,6 +26,7 @@ type follower struct {
 	// for the first of these refusals in a round, and not for late ones.
 	lossRound uint64
 	refusal   refusedAppend
+	hint      newestHint
 	told      toldCommit
 	waiting   int // appends with entries since its last answer
 	// sent is the last entry that it was sent since it last refused an append, and last is the last
@@ -39,13 +40,22 @@ type follower struct {
 	round    uint64    // its number. Rounds that begin at the same time share answered.
 	// reached is the last entry that was sent before the newest heartbeat. It is 0 if the follower has
 	// answered an append since.
-	reached uint64
+	reached  uint64
+	lastRead uint64 // the highest name of its reads that the leader has confirmed
 }
 
 // refusedAppend is an append that a follower refused, and that the leader has not gone back from.
 type refusedAppend struct {
 	at     uint64 // the entry before the append, which the follower lacks, or 0
 	passed int    // appends that the leader has sent since, all of them from there or later
+}
+
+// newestHint is from the refusal with the highest round.
+type newestHint struct{ round, index uint64 }
+
+// outdates reports whether the refusal m is older than the hint. A leader that follows the hint may then ignore m.
+func (h newestHint) outdates(m *raft.Message) bool {
+	return m.Round < h.round || m.Round == h.round && m.Index < h.index
 }
 
 // maxPassed is the number of appends after which a leader must have gone back from a refusal. A refusal
@@ -117,7 +127,12 @@ func (n *Server) followerAnswered(m *raft.Message) {
 		}
 		if n.hearsOfLoss || m.Index > f.acked {
 			n.duty = duty{to: m.From, lacks: true, has: max(m.RejectHint, f.acked)}
-			f.refusal.at = m.Index
+			if !f.hint.outdates(m) {
+				f.refusal.at = m.Index
+			}
+		}
+		if !f.hint.outdates(m) {
+			f.hint = newestHint{round: m.Round, index: m.RejectHint}
 		}
 	}
 }
@@ -159,7 +174,7 @@ func (n *Server) judgeReplication(m *raft.Message) {
 				"n%d leads term %d and takes n%d for a new member since entry %d. It was a member all the time, and the leader knew it since entry %d",
 				n.id, m.Term, m.To, m.Epoch, f.epoch))
 		}
-		*f = follower{epoch: m.Epoch, answered: f.answered, round: f.round}
+		*f = follower{epoch: m.Epoch, answered: f.answered, round: f.round, lastRead: f.lastRead}
 	}
 	f.known = true
 	if d := &n.duty; d.to == m.To {

@@ -35,6 +35,17 @@ func (n *Server) judgeLeases(term uint64) {
 	}
 }
 
+// judgeLeaseInTransfer is called with each Ready of package raft. The election that a leader asks for ignores its lease, and
+// may begin at any later time of the term.
+func (n *Server) judgeLeaseInTransfer(st *raft.Status) {
+	if st.Role != raft.StateLeader || st.Transferee == raft.None && n.handedOver != st.Term {
+		return
+	}
+	if held, _ := n.host.LeaseHeld(); held {
+		n.untrue(checker.Linearizability, "lease-during-transfer", "has a lease in term %d, although it has begun to transfer its leadership", st.Term)
+	}
+}
+
 // leaselessTimeouts is the number of election timeouts for which a leader may lack a lease. A single
 // answer may be late, so that the lease ends before the next round of heartbeats is answered.
 const leaselessTimeouts = 8

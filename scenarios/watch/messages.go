@@ -76,6 +76,10 @@ func (n *Server) judgeReaction(m *raft.Message) {
 	switch m.Type {
 	case raft.MsgTimeoutNow:
 		n.electionAsked(m)
+	case raft.MsgReadIndexResp:
+		if !m.Reject {
+			n.judgeForwardedRead(m)
+		}
 	case raft.MsgVoteResp, raft.MsgPreVoteResp:
 		if !m.Reject {
 			n.judgeVote(m)

@@ -79,7 +79,8 @@ func (n *Server) judgeIdlePages() {
 			n.stoppedBelowLimit("the number of writes", fmt.Sprintf("does not write entry %d while %d writes are under way", st.Handed+1, len(n.writes)))
 		}
 	}
-	if handed < st.Commit && int(handed-min(handed, a.applied)) < c.MaxApplying {
+	waitsForTerm := len(n.writes) >= c.MaxPendingAppends && handed < st.Commit && n.freshStatus().Term != n.beliefs.hardState.Term
+	if handed < st.Commit && !waitsForTerm && int(handed-min(handed, a.applied)) < c.MaxApplying {
 		if _, ok := n.nextToApply(handed); ok && !n.freshStatus().Replacing {
 			n.stoppedBelowLimit("the entries to apply", fmt.Sprintf("does not hand out entry %d, which is committed and on its disk", handed+1))
 		}

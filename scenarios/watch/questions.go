@@ -18,7 +18,9 @@ type question struct {
 	at         int64  // by the clock of the machine
 	name       uint64 // in the message to the leader
 	sent       bool
-	answered   bool // the answer of the leader has arrived
+	answered   bool   // the answer of the leader has arrived
+	confirmed  bool   // that answer is not a refusal
+	index      uint64 // in that answer
 }
 
 func (n *Server) questionTaken(context uint64) {
@@ -39,7 +41,7 @@ func (n *Server) questionSent(m *raft.Message) {
 func (n *Server) indexArrived(m *raft.Message) {
 	for i := range n.accounts.questions {
 		if q := &n.accounts.questions[i]; q.sent && q.name == m.Context && q.term == m.Term {
-			q.answered = true
+			q.answered, q.confirmed, q.index = true, !m.Reject, m.Index
 		}
 	}
 }
@@ -49,10 +51,21 @@ func (n *Server) questionsAnswered(answers []raft.ReadState) {
 	for _, answer := range answers {
 		for i := range a.questions {
 			if a.questions[i].context == answer.Context {
+				n.judgeForwardedAnswer(&a.questions[i], answer)
 				a.questions = append(a.questions[:i], a.questions[i+1:]...)
 				break
 			}
 		}
+	}
+}
+
+// judgeForwardedAnswer checks that a follower of package raft gives its host only the index that the leader has sent for this question.
+func (n *Server) judgeForwardedAnswer(q *question, answer raft.ReadState) {
+	if !n.accounts.ownCore || answer.Refused || q.lead == n.id {
+		return
+	}
+	if !q.confirmed || answer.Index < q.index {
+		n.untrue(checker.Linearizability, "read-not-confirmed", "answers a read from entry %d on, although its leader n%d has not confirmed that for this read", answer.Index, q.lead)
 	}
 }
 

@@ -2,6 +2,7 @@ package watch
 
 import (
 	"fmt"
+	"slices"
 
 	"raftsim/checker"
 	"raftsim/faults"
@@ -71,6 +72,7 @@ func (n *Server) judgeReadQuorum(r *openRead, term uint64) {
 	if !n.leads(term) || w.config.NoReactions {
 		return
 	}
+	n.judgeOwnCommit()
 	timeout := int64(w.config.Raft.ElectionTimeout)
 	lease := r.lease && w.config.Raft.LeaseReads
 	length := timeout - timeout*2*int64(w.config.Raft.MaxClockDriftPPM)/1_000_000
@@ -112,4 +114,39 @@ func (n *Server) judgeReadQuorum(r *openRead, term uint64) {
 		checker.Linearizability, "read-without-quorum", mark, n.id, fmt.Sprintf(
 			"n%d leads term %d and confirms c%d#%d, which arrived at %v; of the voters, only %v have answered %s",
 			n.id, term, r.client, r.seq, r.arrived, contacts, why))
+}
+
+// judgeForwardedRead is called when a leader of package raft confirms the read of another server, which no lease covers.
+// A copy of the request may arrive after the first answer, so only that answer is checked.
+func (n *Server) judgeForwardedRead(m *raft.Message) {
+	if !n.watcher.config.OwnCore || !n.leads(m.Term) || m.To > uint64(len(n.followers)) {
+		return
+	}
+	n.judgeOwnCommit()
+	asker := &n.followers[m.To-1]
+	at := slices.IndexFunc(n.owed.reads, func(r owedRead) bool { return r.from == m.To && r.context == m.Context })
+	if at < 0 || m.Context <= asker.lastRead {
+		return
+	}
+	asker.lastRead = m.Context
+	arrived, contacts := n.owed.reads[at].taken, faults.SideOf(n.proc)
+	for i := range n.followers {
+		if a := &n.followers[i].answered; a.round != 0 && a.at >= arrived {
+			contacts |= faults.SideOf(sim.ProcID(i + 1))
+		}
+	}
+	if conf := n.host.Configuration(); !hasMajority(conf.Voters, contacts) || !hasMajority(conf.Outgoing, contacts) {
+		n.watcher.addMarked(checker.Evidence{}, checker.Linearizability, "read-without-quorum", "for another server", n.id, fmt.Sprintf(
+			"n%d leads term %d and confirms a read of n%d, which arrived at %v; of the voters, only %v have answered messages that it has sent since",
+			n.id, m.Term, m.To, arrived, contacts))
+	}
+}
+
+// judgeOwnCommit is called when a leader confirms a read. Until it has committed an entry of its term, it may not know all
+// committed entries (thesis §6.4). Other cores may wait for that entry in another place.
+func (n *Server) judgeOwnCommit() {
+	st := &n.status
+	if line, _ := n.watcher.judges.LedgerAt(st.Commit); n.watcher.config.OwnCore && line.EntryTerm != st.Term {
+		n.untrue(checker.Linearizability, "read-before-own-commit", "leads term %d and confirms a read, although its last committed entry is %d/t%d", st.Term, st.Commit, line.EntryTerm)
+	}
 }

@@ -15,6 +15,7 @@ type standing struct {
 	// since is when its election timeout last began, by the clock of its machine.
 	since int64
 	conf  uint64 // index of its newest configuration
+	term  uint64 // of that entry; 0 if the log does not have it
 	known bool   // it has one
 	// It votes in this configuration, or in the one before.
 	votes, votedBefore bool
@@ -26,10 +27,13 @@ func (n *Server) timeoutBegins() { n.standing.since = max(n.standing.since, n.ho
 // membershipChanged is called when another configuration is in force at the server.
 func (n *Server) membershipChanged(index uint64, conf *raft.ConfState) {
 	s, votes := &n.standing, conf.IsVoter(n.id)
-	if index != s.conf || !s.known {
-		s.votedBefore = s.known && s.votes && n.nextChange(s.conf) == index
+	entry, _, _ := n.host.Entry(index)
+	if index != s.conf || entry.Term != s.term || !s.known {
+		former, held, _ := n.host.Entry(s.conf)
+		wasCut := held && former.Term != s.term
+		s.votedBefore = s.known && s.votes && !wasCut && n.nextChange(s.conf) == index
 	}
-	s.conf, s.known, s.votes = index, true, votes
+	s.conf, s.term, s.known, s.votes = index, entry.Term, true, votes
 	n.readRounds.begun = [maxReadRounds]uint64{} // other followers confirm the next ones
 	for i := range n.followers {
 		if !conf.IsMember(uint64(i + 1)) {

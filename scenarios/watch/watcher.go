@@ -169,6 +169,7 @@ type Server struct {
 	beliefs       beliefs
 	standing      standing
 	readRounds    readRounds
+	readNames     readNames
 	rounds        [roundsKept]sentRound
 	newestRound   uint64   // of its messages as the leader
 	electedAt     sim.Time // when it last began to lead
@@ -263,7 +264,7 @@ func (w *Watcher) AddServer(host Host, disk Disk) *Server {
 		watcher: w, host: host, disk: disk, proc: sim.ProcID(i + 1), id: uint64(i + 1),
 		writes: n.writes[:0], openReads: n.openReads[:0], owed: owed{reads: n.owed.reads[:0], due: sim.Never}, reported: reportedLog{unwrittenTerms: n.reported.unwrittenTerms[:0]},
 		announced: n.announced[:0], accounts: n.accounts.emptied(),
-		followers: n.followers[:0], transfer: transfer{asked: sim.Never},
+		followers: n.followers[:0], transfer: transfer{asked: sim.Never}, readNames: readNames{sorted: n.readNames.sorted[:0]},
 	}
 	w.servers = append(w.servers, n)
 	if t, ok := w.config.Tracer.(ServerTracer); ok {

@@ -19,6 +19,7 @@ type window struct {
 	// the leader knows where the logs agree, and need not wait for answers.
 	streams        bool
 	snapshot       uint64 // the last entry of the snapshot that is being sent; 0: none
+	chunk          sentChunk
 	flights        []flight
 	appends, empty int // in flights, with and without entries
 	bytes          int
@@ -65,18 +66,15 @@ func (n *Server) windowOf(m *raft.Message) *window {
 
 // windowAnswered is called before a leader handles the answer to an append or a heartbeat.
 func (n *Server) windowAnswered(m *raft.Message) {
-	a := &n.accounts
-	if m.From == 0 || m.From > uint64(len(a.windows)) {
-		return
-	}
-	w := &a.windows[m.From-1]
-	if w.term != m.Term || w.epoch != m.Epoch {
+	w := n.windowTo(m.From, m.Term, m.Epoch)
+	if w == nil {
 		return
 	}
 	w.awaits = !m.Patient && (w.awaits || m.Type == raft.MsgHeartbeatResp && m.Round >= w.round)
 	if w.round = max(w.round, m.Round); m.Type == raft.MsgHeartbeatResp {
 		return
 	}
+	w.chunk.awaited = false // the follower may not need the snapshot any more
 	if m.Reject {
 		if w.streams = false; n.hearsOfLoss {
 			w.clear()
@@ -100,24 +98,17 @@ func (n *Server) judgeWindows(messages []raft.Message, st *raft.Status) {
 		case m.Term != st.Term || m.To == 0 || m.To > uint64(len(n.watcher.servers)):
 		case m.Type == raft.MsgSnap:
 			w := n.windowOf(m)
+			n.judgeChunk(w, m, st)
 			w.clear()
 			w.streams, w.before, w.snapshot = false, math.MaxUint64, m.Index
-			n.judgeChunk(m)
+		case m.Type == raft.MsgHeartbeat:
+			n.noteStalledTransfer(m)
 		case m.Type == raft.MsgApp:
 			w := n.windowOf(m)
 			if w.told = max(w.told, min(m.Commit, m.Index+uint64(len(m.Entries)))); !m.Quiet {
 				n.judgeAppend(w, m)
 			}
 		}
-	}
-}
-
-func (n *Server) judgeChunk(m *raft.Message) {
-	switch limit := n.accounts.options.Raft.MaxChunkBytes; {
-	case m.Length > uint64(limit):
-		n.limitExceeded("MaxChunkBytes", limit, fmt.Sprintf("sends n%d %d bytes of a snapshot in one message", m.To, m.Length))
-	case m.Length < uint64(limit) && m.Offset+m.Length < m.Size:
-		n.stoppedBelowLimit("a part of a snapshot", fmt.Sprintf("sends n%d only %d bytes of the remaining %d of a snapshot", m.To, m.Length, m.Size-m.Offset))
 	}
 }
 
