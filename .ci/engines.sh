@@ -225,7 +225,7 @@ nights_on_gitlab() {
 		has_planted_bug "$report" 2
 		jq -e ".store.nights | length == $id" "$report/report.json"
 	done
-	exits 1 pipeline merge_request_event 3
+	exits 1 pipeline push 3
 	grep -m 1 "^simrun-change .*a write was lost" "$state/pipeline-3.log" # gitlab-ci-local exports no artifact of this job
 }
 

@@ -22,6 +22,8 @@ type Expect struct {
 	NotFirst bool
 	// Number is the place of the night in a series 1, 2, 3 ..., or 0. Only [Store.Merge] reads it.
 	Number uint64
+	// Before is the Number of the night before, in a series with gaps. 0 stands for Number-1.
+	Before uint64
 }
 
 // Night has the results of all plans with the same name of a night.

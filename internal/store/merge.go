@@ -50,7 +50,7 @@ func (s *Store) Merge(from []*Store, e Expect) (*Merged, error) {
 		return nil, err
 	}
 	if e.Number > 0 {
-		if _, err := s.add(e.Night, file{kind: kindOrder}, encode(kindOrder, numberedNight{Number: e.Number})); err != nil {
+		if _, err := s.add(e.Night, file{kind: kindOrder}, encode(kindOrder, numberedNight{Number: e.Number, Before: e.Before})); err != nil {
 			return nil, err
 		}
 	}

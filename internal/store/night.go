@@ -14,6 +14,7 @@ type contents struct {
 	dead   int    // number of shards that a merge has expected in vain
 	lost   bool   // a merge has expected an earlier night in vain
 	number uint64 // see Expect.Number
+	before uint64 // see Expect.Before
 	cases  []storedCase
 }
 
@@ -36,6 +37,7 @@ type deadNight struct {
 // numberedNight is the record of [Expect.Number].
 type numberedNight struct {
 	Number uint64 `json:"number"`
+	Before uint64 `json:"before,omitempty"`
 }
 
 // contents reads the open folder. Of the checkpoints of a shard, it reads only the newest.
@@ -75,6 +77,7 @@ func (d *folder) contents() *contents {
 		var order numberedNight
 		if d.decode(f, &order) {
 			c.number = max(c.number, order.Number)
+			c.before = max(c.before, order.Before)
 		}
 	}
 	for _, f := range d.ofKind("") {
@@ -205,6 +208,9 @@ func (c *contents) gap(earlier []*contents) uint64 {
 	}
 	if nearest == 0 {
 		return 0
+	}
+	if c.before > 0 { // the numbers between two nights may belong to none, so only this one is known to be missing
+		return min(c.before-min(c.before, nearest), 1)
 	}
 	return c.number - nearest - 1
 }

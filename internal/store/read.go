@@ -19,6 +19,9 @@ func (e Expect) Check() error {
 	if e.Number > 0 && e.Night == "" {
 		return errors.New("--number needs --night")
 	}
+	if e.Before > 0 && e.Before >= e.Number {
+		return fmt.Errorf("--before %d: must be below --number", e.Before)
+	}
 	if err := CheckNight(e.Night); e.Night != "" && err != nil {
 		return fmt.Errorf("--night %w", err)
 	}

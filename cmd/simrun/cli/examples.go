@@ -123,7 +123,7 @@ func storeHelp(command string) (h subject.Help) {
 		h.Group("Night", "night", "shards")
 	case "merge":
 		h.Example("Add two shards to the store.", "merge store shard-1 shard-2 --out store --night 2027-03-31 --shards 2")
-		h.Group("Night", "night", "shards", "not-first", "number")
+		h.Group("Night", "night", "shards", "not-first", "number", "before")
 	case "prune":
 		h.Example("Keep the last 30 nights whole.", "prune store --keep 30")
 		h.Group("Nights", "keep")

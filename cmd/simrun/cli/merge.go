@@ -41,6 +41,7 @@ The exit code is that of the last night: 0 green, 1 a finding counts, 3 a shard 
 	cmd.Flags().IntVar(&expect.Shards, "shards", 0, "the night must have `N` shards")
 	cmd.Flags().BoolVar(&expect.NotFirst, "not-first", false, "without an earlier night, record that the store was lost, so that no report of this night is green")
 	cmd.Flags().Uint64Var(&expect.Number, "number", 0, "the night is the `N`th of a series; it is not green if the store has earlier numbers, but lacks N-1")
+	cmd.Flags().Uint64Var(&expect.Before, "before", 0, "with --number: the night before has the number `N`, because the series has gaps")
 	return cmd
 }
 

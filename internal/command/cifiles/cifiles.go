@@ -55,6 +55,9 @@ func Engines() []Engine {
 
 Then add a nightly schedule under Build > Pipeline schedules. The first night
 is not green, because it finds no store of earlier nights.
+
+The job simrun-change runs in the pipelines of branches, or in those that your
+"workflow" selects. If your jobs have rules for merge requests, give it the same.
 `,
 	}, {
 		Name: "kubernetes", maxShards: 1000, maxTime: 20 * time.Hour,

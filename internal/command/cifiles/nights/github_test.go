@@ -3,6 +3,7 @@
 package nights
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path"
@@ -37,12 +38,22 @@ type github struct {
 	caches       []cache           // the newest is the last
 	artifacts    map[string]string // of the current run: folders by name
 	run, attempt int
+	branch       string         // of the current run; "" is the default branch
+	lastRuns     map[string]int // by branch, without the current run
 }
 
-type cache struct{ key, path, folder string }
+// cache can be read in its own branch. That of the default branch can be read in all.
+type cache struct{ key, path, folder, branch string }
 
 // night starts a new run of the nightly workflow, and returns the machine of its report.
-func (g *github) night() *machine {
+func (g *github) night() *machine { return g.nightOn("") }
+
+func (g *github) nightOn(branch string) *machine {
+	if g.lastRuns == nil {
+		g.lastRuns = map[string]int{}
+	}
+	g.lastRuns[g.branch] = g.run
+	g.branch = branch
 	g.run, g.attempt, g.artifacts = g.run+1, 0, map[string]string{}
 	return g.again(1, 2, 3)
 }
@@ -97,7 +108,7 @@ var expression = regexp.MustCompile(`\$\{\{ (.*?) \}\}`)
 
 func (g *github) job(w workflow, job githubJob, shard int) *machine {
 	context := map[string]any{
-		"github.run_id": 21000000000 + g.run, "github.run_attempt": g.attempt, "github.run_number == 1": g.run == 1,
+		"github.run_id": 21000000000 + g.run, "github.run_attempt": g.attempt, "github.token": "",
 		"github.sha": "0a1b", "secrets.SIMRUN_GIT_LOGIN": "",
 		"github.run_number": g.run, "matrix.shard": shard, "strategy.job-total": len(job.Strategy.Matrix.Shard),
 	}
@@ -119,6 +130,8 @@ func (g *github) job(w workflow, job githubJob, shard int) *machine {
 	m := g.machine()
 	check(os.WriteFile(m.path("summary.md"), nil, 0o666))
 	given := map[string]string{"GITHUB_STEP_SUMMARY": m.path("summary.md"), "GITHUB_SHA": strings.Repeat("0a1b", 10)}
+	given["GITHUB_WORKFLOW"], given["GITHUB_REF_NAME"] = "simrun night", cmp.Or(g.branch, "main")
+	listsRuns := fmt.Sprintf("gh() { echo %d; }\n", g.lastRuns[g.branch]) // it stands for the one query of the workflow
 	for _, step := range job.Steps {
 		switch {
 		case !holds(step.If, m.code != 0):
@@ -126,7 +139,7 @@ func (g *github) job(w workflow, job githubJob, shard int) *machine {
 			action, _, _ := strings.Cut(step.Uses, "@")
 			g.act(m, action, expand(step.With))
 		default:
-			m.run(step.Run, expand(given, w.Env, step.Env))
+			m.run(listsRuns+step.Run, expand(given, w.Env, step.Env))
 		}
 	}
 	g.Logf("run %d, attempt %d, shard %d: exit code %d\n%s", g.run, g.attempt, shard, m.code, &m.log)
@@ -139,14 +152,15 @@ func (g *github) act(m *machine, action string, with map[string]string) {
 	case "actions/cache/restore":
 		for _, prefix := range []string{with["key"], with["restore-keys"]} {
 			for _, c := range slices.Backward(g.caches) {
-				if c.path == with["path"] && prefix != "" && strings.HasPrefix(c.key, prefix) {
+				isVisible := c.branch == "" || c.branch == g.branch
+				if isVisible && c.path == with["path"] && prefix != "" && strings.HasPrefix(c.key, prefix) {
 					copyFiles(c.folder, m.path(c.path))
 					return
 				}
 			}
 		}
 	case "actions/cache/save":
-		c := cache{with["key"], with["path"], g.TempDir()}
+		c := cache{key: with["key"], path: with["path"], folder: g.TempDir(), branch: g.branch}
 		if !slices.ContainsFunc(g.caches, func(old cache) bool { return old.key == c.key }) && copyFiles(m.path(c.path), c.folder) > 0 {
 			g.caches = append(g.caches, c)
 		}

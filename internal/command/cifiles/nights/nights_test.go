@@ -170,6 +170,25 @@ func TestBadNightsOnGitHub(t *testing.T) {
 	morning(want{code: 3, nights: 4, runs: 1, says: "LACKS THE NIGHT BEFORE"})
 }
 
+func TestManualRunOnABranchLeavesTheNightsGreen(t *testing.T) {
+	g := &github{project: newProject(t, "github", "put")}
+	morning := func(branch string, w want) { t.Helper(); w.check(g.nightOn(branch), g.artifacts["simrun-report"]) }
+	g.search("400") // it passes
+	morning("feature", want{nights: 1, runs: 1})
+	morning("", want{nights: 1, runs: 1})
+	morning("feature", want{nights: 2, runs: 1})
+	morning("", want{nights: 2, runs: 1})
+}
+
+// A rule for merge requests would start a pipeline that lacks the jobs of a project without such rules.
+func TestGitLabStartsNoPipelineForMergeRequests(t *testing.T) {
+	for line := range strings.Lines(read("../templates/gitlab.yml")) {
+		if code, _, _ := strings.Cut(line, "#"); strings.Contains(strings.ToLower(code), "merge_request") {
+			t.Error(line)
+		}
+	}
+}
+
 func TestGitLab(t *testing.T) {
 	g := &gitlab{project: newProject(t, "gitlab", "put"), caches: map[string]string{}}
 	morning := func(w want) []finding {

@@ -105,6 +105,9 @@ jobs:
     if: always()
     runs-on: ubuntu-latest
     timeout-minutes: 60
+    permissions:
+      actions: read # to find the night before
+      contents: read
     steps:
       - uses: actions/checkout@v6
       - uses: actions/download-artifact@v8
@@ -121,10 +124,16 @@ jobs:
           pattern: simrun-shard-*
           path: "@WORK@/shards"
           merge-multiple: true
-      - run: sh ci/simrun.sh report "$NIGHT"
+      # If a cache was not saved, an older one comes back, and the numbers show that. All branches share the numbers
+      # of the runs, but each has its own caches. So the night before is the last run of this branch.
+      - run: |
+          before=$(gh run list --workflow "$GITHUB_WORKFLOW" --branch "$GITHUB_REF_NAME" --json number \
+            --jq "[.[].number | select(. < $SIMRUN_NUMBER)] | max // 0") || before=$((SIMRUN_NUMBER - 1))
+          [ "$before" != 0 ] || export SIMRUN_MAY_BE_FIRST=true
+          SIMRUN_BEFORE=$before sh ci/simrun.sh report "$NIGHT"
         env:
-          SIMRUN_MAY_BE_FIRST: ${{ github.run_number == 1 }}
-          SIMRUN_NUMBER: ${{ github.run_number }} # if a cache was not saved, an older one comes back
+          GH_TOKEN: ${{ github.token }}
+          SIMRUN_NUMBER: ${{ github.run_number }}
       # A cache cannot be changed, so each attempt saves a new one, also after a red night.
       # GitHub deletes a cache that was not used for 7 days. The artifact has a copy of the store.
       - uses: actions/cache/save@v5

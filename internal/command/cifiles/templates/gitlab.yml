@@ -79,12 +79,12 @@ simrun-report:
     reports:
       junit: "@WORK@/report/**/junit.xml"
 
+# Without rules, this job joins the pipelines of branches, or those that your "workflow" selects. A rule for merge requests
+# would start a second pipeline without your own jobs, and only that one would decide about the merge.
 simrun-change:
   extends: .simrun
   needs: []
-  rules:
-    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
-    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  except: [schedules, tags]
   script:
     - sh ci/simrun.sh build
     - sh ci/simrun.sh change "$CI_COMMIT_SHA"

@@ -22,6 +22,7 @@
 #     SIMRUN_WORK               another folder for the store and the report of change
 #     SIMRUN_MAY_BE_FIRST=true  a night without a store of earlier nights can be green
 #     SIMRUN_NUMBER             the number of the night: report notices if the store lacks the one before
+#     SIMRUN_BEFORE             the number of that night, if the numbers have gaps
 set -eu
 cd "$(dirname "$0")/.."
 rescued=$PWD/ci/simrun-store # a copy of a lost store: report merges it, if it exists
@@ -423,7 +424,7 @@ report() {
 	elif [ -f "$first" ] && has_store "$data/store"; then
 		not_first=false
 	fi
-	merge "" --not-first="$not_first" --number "${SIMRUN_NUMBER:-0}"
+	merge "" --not-first="$not_first" --number "${SIMRUN_NUMBER:-0}" --before "${SIMRUN_BEFORE:-0}"
 	if "$copied" && [ -n "$race_night_time" ]; then
 		merge /race
 	fi
@@ -461,7 +462,7 @@ change() {
 
 # try_night leaves the store of the real nights alone, and takes as long as the job for a change.
 try_night() {
-	data=simrun-ci/try remote='' SIMRUN_MAY_BE_FIRST=true SIMRUN_NUMBER=0
+	data=simrun-ci/try remote='' SIMRUN_MAY_BE_FIRST=true SIMRUN_NUMBER=0 SIMRUN_BEFORE=0
 	night_time=$change_time race_night_time=$race_change_time
 	start_night "$1"
 	shard "$1" 1 1
