@@ -281,7 +281,8 @@ func (e *Engine) stop(d sim.Disturbance, power bool) bool {
 }
 
 func (e *Engine) stopServer(id sim.ProcID, power bool, down time.Duration) bool {
-	if !e.world.Up(id) {
+	limit, hasLimit := e.world.(interface{ MayStop(id sim.ProcID) bool })
+	if !e.world.Up(id) || hasLimit && !limit.MayStop(id) {
 		return false
 	}
 	e.stops++

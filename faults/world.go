@@ -40,7 +40,8 @@ type World interface {
 	Outage(id sim.ProcID)
 	Restore(id sim.ProcID)
 	// Crash ends the process of a running server, PowerLoss stops its machine. The server starts
-	// again after down.
+	// again after down. A world with the method MayStop(sim.ProcID) bool gets neither while that
+	// returns false.
 	Crash(id sim.ProcID, down time.Duration)
 	PowerLoss(id sim.ProcID, down time.Duration)
 	// Pause stops the machine of a server. Resume takes back one Pause. Meanwhile the clock goes

@@ -33,7 +33,7 @@ func (s *System) modulePath() string {
 }
 
 func (s *System) otherPackages() (otherPackages, error) {
-	source := build.Source{Dir: s.Package.Path, Test: true, Tags: s.Flags.ConstraintTags(), Cgo: s.hasC()}
+	source := build.Source{Dir: s.Package.Path, Test: true, Tags: s.Flags.ConstraintTags(), Cgo: s.hasC(), SkipsUnlisted: s.skipsUnlisted}
 	all, err := build.Dependencies(context.Background(), source)
 	others := otherPackages{}
 	for _, d := range all {

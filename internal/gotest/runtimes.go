@@ -14,15 +14,18 @@ import (
 )
 
 // variant has what the behaviour of a case changes in its programs.
-type variant struct{ runtime1, guessesPackages bool }
+type variant struct{ runtime1, guessesPackages, skipsUnlisted bool }
 
 // planOther prepares the systems of the other variants.
 func (s *System) planOther() {
 	s.others = map[variant]func() (*System, error){}
-	for _, v := range []variant{{}, {runtime1: true}, {guessesPackages: true}} {
+	for _, v := range []variant{
+		{}, {runtime1: true}, {guessesPackages: true},
+		{skipsUnlisted: true}, {skipsUnlisted: true, runtime1: true}, {skipsUnlisted: true, guessesPackages: true},
+	} {
 		other := &System{
 			Package: s.Package, Flags: s.Flags, Progress: s.Progress, Module: s.Module, Bundled: s.Bundled, Stop: s.Stop,
-			Runtime1: v.runtime1, guessesPackages: v.guessesPackages,
+			Runtime1: v.runtime1, guessesPackages: v.guessesPackages, skipsUnlisted: v.skipsUnlisted,
 		}
 		s.others[v] = sync.OnceValues(func() (*System, error) { return other, other.Compile(context.Background(), io.Discard) })
 	}
@@ -34,7 +37,8 @@ func (s *System) inRuntime(b behaviour.Behaviour) (*System, error) {
 		return s, nil
 	}
 	v := variant{runtime1: b.Runtime1, guessesPackages: s.binary.HasLookalikes && !b.KnowsPackages && !b.Runtime1}
-	if v == (variant{runtime1: s.Runtime1, guessesPackages: s.guessesPackages}) {
+	v.skipsUnlisted = s.binary.HasUnlisted && !b.KnowsUnlisted
+	if v == (variant{runtime1: s.Runtime1, guessesPackages: s.guessesPackages, skipsUnlisted: s.skipsUnlisted}) {
 		return s, nil
 	}
 	return s.others[v]()

@@ -58,6 +58,7 @@ type System struct {
 	Bundled *Bundled
 
 	guessesPackages bool                                // see build.Source
+	skipsUnlisted   bool                                // the same
 	others          map[variant]func() (*System, error) // see runtimes.go; nil before Compile
 	hash            atomic.Value                        // a string, after Compile; runs of other packages may ask for it before
 	hasTestMain     bool

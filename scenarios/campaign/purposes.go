@@ -14,7 +14,7 @@ const (
 	ForSeeds Purpose = iota
 	ForChecks
 	ForConfirming
-	ForExt4
+	ForExt4 // and the other further runs for remarks: without bulk writes, and without time jumps
 	ForPinning
 	ForSimilar // with the short runs that measure when their cluster forms
 	ForShrinking
@@ -24,7 +24,7 @@ const (
 
 func (p Purpose) String() string {
 	return [purposes]string{
-		ForSeeds: "new seeds", ForChecks: "checks of the setup", ForConfirming: "confirming", ForExt4: "ext4",
+		ForSeeds: "new seeds", ForChecks: "checks of the setup", ForConfirming: "confirming", ForExt4: "changed cases",
 		ForPinning: "pinning", ForSimilar: "similar runs", ForShrinking: "shrinking", ForStore: "store",
 	}[p]
 }
@@ -60,7 +60,7 @@ func (o observer) BeginRemarkRun() bool {
 	return o.hasRemarks
 }
 
-// catalogueFor returns the catalogue for the runs of a purpose. Only the run that confirms a finding is repeated on ext4,
+// catalogueFor returns the catalogue for the runs of a purpose. Only the run that confirms a finding is repeated with changes,
 // unless a known entry may depend on that result.
 func (c *Config) catalogueFor(p Purpose) *scenarios.Catalogue {
 	if c.counter == nil {

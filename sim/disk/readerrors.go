@@ -37,6 +37,9 @@ func (d *Disk) FailReadsAt(file uint32, thousandth int64, until sim.Time) bool {
 	return true
 }
 
+// EndReadErrors ends the errors of FailReads and FailReadsAt before their time.
+func (d *Disk) EndReadErrors() { d.readErrors = d.readErrors[:0] }
+
 func (d *Disk) addReadError(e readError) {
 	left := slices.DeleteFunc(d.readErrors, func(old readError) bool { return old.until <= d.kernel.Now() })
 	d.readErrors = append(left, e)

@@ -57,3 +57,18 @@ func writePurposes(w io.Writer, runs campaign.RunCounts) {
 		wrap(w, "  ", "    ", "runs by purpose: "+strings.Join(parts, ", "))
 	}
 }
+
+// writeUntriedAdditions is for a finding that has got no second run. That would have told whether it needs what raftsim adds to the
+// workload. r may be nil.
+func writeUntriedAdditions(w io.Writer, r *scenarios.Result) {
+	if r == nil {
+		return
+	}
+	const advice = "its run has %s, and replay says whether it needs them; if the server %s on purpose, %s under [snapshots]"
+	if r.Evidence.Snapshots.BulkWrites > 0 {
+		wrap(w, "  ", "    ", fmt.Sprintf(advice, "bulk writes", "limits its keys", "set bulk_writes = 0"))
+	}
+	if r.Evidence.Snapshots.TimeJumps > 0 {
+		wrap(w, "  ", "    ", fmt.Sprintf(advice, "time jumps", "lets values expire", "lower time_jump"))
+	}
+}

@@ -62,6 +62,9 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		for _, call := range evidenceOf(s).Unstruck() {
 			wrap(w, "", "  ", "no crash was aimed at "+sim.Printable(call))
 		}
+		for _, limit := range evidenceOf(s).Limits() {
+			wrap(w, "", "  ", "never checked: "+limit)
+		}
 	}
 	fmt.Fprint(w, sum)
 	return a.wrote(w.Flush())
@@ -115,6 +118,7 @@ func (a *app) findingDetails(s *campaign.Summary, finding entry, f *campaignFlag
 	}
 	if finding.Unconfirmed && finding.File != "" {
 		writeCommands(w, "  ", []campaign.Command{a.workLeft(finding.Kept)})
+		writeUntriedAdditions(w, finding.Kept.Result)
 	}
 	if page := f.written[finding.File]; page != "" {
 		wrapWords(w, "  ", "    ", []string{"page:", page})

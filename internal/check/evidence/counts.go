@@ -128,6 +128,9 @@ type Counts struct {
 	// NotBegun counts the runs with each [EarlyExit]. A sum has only the first MostSkipped.
 	NotBegun ByName `json:"not_begun,omitempty"`
 
+	// Refused has the system calls that the simulator has refused to servers, and counts the runs with each.
+	Refused ByName `json:"refused_calls,omitempty"`
+
 	// WithUnwatchedEnd counts the runs in which the real kernel hid accesses past the end of a mapped file.
 	WithUnwatchedEnd uint64 `json:"runs_with_unwatched_file_end,omitempty"`
 }
@@ -137,6 +140,9 @@ const MostSkipped = 100
 
 // MostLeaks bounds Counts.Leaked.
 const MostLeaks = 100
+
+// MostRefused bounds Counts.Refused, because a name can have the arguments of its call.
+const MostRefused = 32
 
 // mostDiskCalls bounds Counts.DiskCalls.
 const mostDiskCalls = 2000
@@ -204,6 +210,8 @@ func (c *Counts) Add(other *Counts) {
 	c.WithOperator += other.WithOperator
 	c.Replaced += other.Replaced
 	c.WithUnwatchedEnd += other.WithUnwatchedEnd
+	c.Refused.merge(other.Refused)
+	c.Refused = c.Refused[:min(len(c.Refused), MostRefused)]
 	c.WithoutOrder += other.WithoutOrder
 	c.WithoutFind += other.WithoutFind
 	c.Unconfirmed += other.Unconfirmed

@@ -68,6 +68,7 @@ func Judge(c *Counts) *Verdict {
 		v.judgeTrial(c)
 		v.Off = append(v.Off, checksThatAreOff(c)...)
 		v.judgeUnreached(c)
+		v.judgeRefusals(c)
 	default:
 		return nil
 	}
@@ -215,6 +216,13 @@ func checksThatAreOff(c *Counts) (off []Gap) {
 		})
 	}
 	return off
+}
+
+// judgeRefusals names the calls without which the servers have gone on. They may have run other code than in production.
+func (v *Verdict) judgeRefusals(c *Counts) {
+	if _, names := c.Refused.names(); len(names) > 0 {
+		v.Off = append(v.Off, Gap{Name: "refused-calls", Text: "code that needs these refused system calls: " + list(names)})
+	}
 }
 
 func (v *Verdict) judgeReplicas(c *Counts) {

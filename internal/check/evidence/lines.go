@@ -43,3 +43,16 @@ func (v *Verdict) Unstruck() (calls []string) {
 	}
 	return calls
 }
+
+// Limits returns what no run of real servers checks. v may be nil.
+func (v *Verdict) Limits() []string {
+	if v == nil || v.Counts.Runs == 0 {
+		return nil
+	}
+	return []string{
+		"failures that come more than a timeout after the last response or start",
+		"error responses during the faults, and logged errors (set progress or gives_up)",
+		"whether snapshot code has run that writes only through an interface (--cover)",
+		"crash points that only runs outside the profile sweep reach",
+	}
+}

@@ -31,6 +31,9 @@ type Snapshots struct {
 	BulkRead      uint64 `json:"bulk_writes_read,omitempty"`
 	LongHistories uint64 `json:"long_histories,omitempty"`
 	TimeJumps     uint64 `json:"time_jumps,omitempty"`
+	// Crashes has the hardest permitted crash, "power loss" or "kill", if a server has begun a snapshot in a run with faults.
+	// It counts those that came in a snapshot or just after it.
+	Crashes ByName `json:"crashes,omitempty"`
 	// Misfits has the releases that raftsim cannot change: the library, and the reason in brackets.
 	Misfits ByName `json:"misfits,omitempty"`
 	// Unused has the uses and functions that the user has declared as unused.
@@ -46,6 +49,7 @@ func (s *Snapshots) add(other *Snapshots) {
 	s.LongHistories += other.LongHistories
 	s.BulkRead += other.BulkRead
 	s.TimeJumps += other.TimeJumps
+	s.Crashes.merge(other.Crashes)
 	s.Misfits.merge(other.Misfits)
 	s.Unused.merge(other.Unused)
 }
@@ -71,6 +75,13 @@ const NoSnapshot = "no-snapshot"
 func (v *Verdict) judgeSnapshots(c *Counts) {
 	if _, misfits := c.Snapshots.Misfits.names(); len(misfits) > 0 {
 		v.Off = append(v.Off, Gap{Name: "library-release", Text: "raftsim's changes for snapshots do not fit " + list(misfits)})
+	}
+	if never, _ := c.Snapshots.Crashes.names(); len(never) > 0 {
+		const help = "run more seeds, and permit the fault aimed"
+		v.thin(Gap{
+			Name: "no-crash-in-snapshot", Text: "no " + list(never) + " came in a snapshot or just after it", Help: help,
+			Short: "a " + list(never) + " in a snapshot or just after it, as none came (" + help + ")",
+		})
 	}
 	idle := c.idleSnapshotCode()
 	if len(idle) == 0 {

@@ -60,10 +60,28 @@ func (d Doubts) Touch(low, high uint64) bool {
 
 // Stream is what one watch has received.
 type Stream struct {
-	Key    string // "" for all keys
-	From   uint64 // the first position that it has asked for
-	Events []Event
-	Skips  bool // it may leave out a change that a newer change of its key has replaced
+	Key     string // "" for all keys
+	From    uint64 // the first position that it has asked for
+	Events  []Event
+	Skips   bool // it may leave out a change that a newer change of its key has replaced
+	Repeats bool // it may have changes from before its start. The caller drops the events that it has had before.
+}
+
+// Seen has the events of a stream so far. The zero value has none.
+type Seen map[Event]bool
+
+// Add reports whether an event is new.
+func (s *Seen) Add(e Event) bool {
+	plain := Event{Key: e.Key, Value: e.Value, Position: e.Position}
+	if (*s)[plain] {
+		return false
+	}
+	if *s == nil {
+		*s = Seen{}
+	}
+	delete(*s, Event{Key: e.Key, Position: e.Position}) // a transaction can delete the key again
+	(*s)[plain] = true
+	return true
 }
 
 // Harm says what is wrong with an event.
@@ -145,22 +163,24 @@ func (s Stream) covers(key string) bool { return s.Key == "" || s.Key == key }
 
 // orderedEvents returns the events of a stream that the further checks can use.
 func (c *check) orderedEvents(stream int) (kept []Event) {
-	s, seen, isOrdered := c.streams[stream], map[Event]bool{}, true
+	s, seen, isOrdered := c.streams[stream], Seen{}, true
 	for at, e := range s.Events {
-		plain := Event{Key: e.Key, Value: e.Value, Position: e.Position}
+		isNew := seen.Add(e)
 		isInDoubt := c.doubts.Touch(e.Position, e.Position)
+		isOld := s.Repeats && e.Kind != Progress && e.Position < s.From
 		e.index = at
 		switch {
-		case isInDoubt && e.Kind == Change && !s.covers(e.Key):
+		case (isInDoubt || isOld) && e.Kind == Change && !s.covers(e.Key):
 			c.add(problem(Unwanted, stream, at))
-		case isInDoubt && e.Kind == Change && !slices.ContainsFunc(c.operations, e.canComeFrom):
+		case isOld && e.Value == "": // a key that never had a value looks the same
+		case (isInDoubt || isOld) && e.Kind == Change && !slices.ContainsFunc(c.operations, e.canComeFrom):
 			c.add(problem(Invented, stream, at))
-		case isInDoubt && e.Value == "":
+		case isOld, isInDoubt && e.Value == "":
 		case e.Kind == Progress:
 			if !isBehind(e, kept) {
 				kept = append(kept, e)
 			}
-		case seen[plain]:
+		case !isNew:
 			c.add(problem(Repeated, stream, at))
 		case isInDoubt:
 		case isBehind(e, kept) && kept[len(kept)-1].Kind == Progress:
@@ -174,8 +194,6 @@ func (c *check) orderedEvents(stream int) (kept []Event) {
 		default:
 			kept = append(kept, e)
 		}
-		delete(seen, Event{Key: e.Key, Position: e.Position}) // a transaction can delete the key again
-		seen[plain] = true
 	}
 	if !isOrdered {
 		return nil

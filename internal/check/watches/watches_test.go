@@ -177,3 +177,24 @@ func TestEventsInDoubtNeedACause(t *testing.T) {
 		}
 	}
 }
+
+func TestAStreamThatRepeatsMayHaveOnlyRealOlderEvents(t *testing.T) {
+	writes := []Operation{
+		{Key: "a", Values: []string{"1"}, Call: 1, Return: 2, Position: 1, Changes: true},
+		{Key: "a", Values: []string{"2"}, Call: 3, Return: 4, Position: 2, Changes: true},
+	}
+	for _, c := range []struct {
+		old     string
+		repeats bool
+		want    []Harm
+	}{{"1", true, nil}, {"", true, nil}, {"9", true, []Harm{Invented}}, {"1", false, []Harm{Unwanted}}} {
+		events := []Event{{Key: "a", Value: c.old, Position: 1, At: 5}, {Key: "a", Value: "2", Position: 2, At: 5}}
+		var got []Harm
+		for _, p := range Check(writes, []Stream{{From: 2, Events: events, Repeats: c.repeats}}, nil) {
+			got = append(got, p.Harm)
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}

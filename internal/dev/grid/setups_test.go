@@ -18,10 +18,10 @@ type setup struct {
 	habit   string // a switch of the server that is harmless, and that the setup excuses
 	known   *bug   // it is switched on too, and its findings are listed
 	// These are further lines of the tables of cluster.toml.
-	serverKeys, workloadKeys, clientKeys string
-	answerLists                          string // in place of the usual list
-	tables                               string // further ones
-	argument                             string // of the servers
+	serverKeys, workloadKeys, clientKeys, faultKeys string
+	answerLists                                     string // in place of the usual list
+	tables                                          string // further ones
+	argument                                        string // of the servers
 }
 
 const (
@@ -46,6 +46,7 @@ func setups() (all []setup) {
 		{name: "no-effect", answerLists: `no_effect = ["busy", "aborted"]`},
 		{name: "error", answerLists: `error = ["busy", "aborted", "unknown"]`},
 		{name: "unjudged", workloadKeys: `unjudged = { ping = 1 }`, clientKeys: `ping = "GET /ping"`},
+		{name: "max-down", faultKeys: `max_down = 1`},
 
 		{name: "grpc", client: "grpc", serverKeys: serverOfGRPC},
 		{name: "versions", client: "versions"},
@@ -100,6 +101,7 @@ timeout = "200ms"
 [faults]
 timeout = "%[9]v"
 survives = ["kill", "power", "partition"]
+%[10]s
 `
 
 // file returns the cluster.toml of a cell. store is the folder of the server.
@@ -114,8 +116,8 @@ func (c cell) file(store string) string {
 		args += fmt.Sprintf(", %q", c.argument)
 	}
 	promise := cmp.Or(c.promise, "linearizable")
-	return fmt.Sprintf(clusterFile, store, args, c.serverKeys, c.clientTable(store), c.clientKeys, c.model(), promise, c.workloadKeys, timeout) + c.tables +
-		shortHistory(c.model()+c.workloadKeys)
+	return fmt.Sprintf(clusterFile, store, args, c.serverKeys, c.clientTable(store), c.clientKeys, c.model(), promise, c.workloadKeys, timeout, c.faultKeys) +
+		c.tables + shortHistory(c.model()+c.workloadKeys)
 }
 
 // shortHistory returns a table with small bursts for the short form of the tests, because these servers have no threshold to

@@ -51,6 +51,16 @@ func TestAFeedThatSkipsOwesTheLastDelete(t *testing.T) {
 	}
 }
 
+func TestAFeedThatRepeatsOwesAllElse(t *testing.T) {
+	p := watching("from=${from}", eventFields)
+	p.workload += "\nwatch_repeats = true"
+	if r := p.campaign(t, "watch-repeats", "--seeds", "1-6"); r.ExitCode != cli.ExitPass {
+		t.Errorf("got %v", r)
+	}
+	p.mustFail(t, "watch-drops-delete", "LIN/wrong-watch: a watch missed a delete")
+	p.mustFail(t, "watch-holds-last", "LIN/wrong-watch: a watch did not catch up")
+}
+
 func TestAStreamThatStalls(t *testing.T) {
 	watching("from=${from}", eventFields).mustFail(t, "watch-stalls", "LIN/wrong-watch: a watch did not catch up")
 	p := promised{workload: "positions = 'store'" + watchesFromGo, env: "KEEPS_ALIVE", faults: `"pause"`}

@@ -51,6 +51,7 @@ type Source struct {
 	Runtime1        bool     // build with the overlay of older cases
 	OuterGodebug    bool     // a release gets the GODEBUG defaults of older cases, and not its own; see godebug.go
 	GuessesPackages bool     // as in older cases, a package such as database/kv counts as a part of the standard library
+	SkipsUnlisted   bool     // as in older cases, so does a vendored package that vendor/modules.txt lacks
 	RaftHooks       bool     // the known Raft libraries report their snapshots, except in tests and in runtime 1
 	Env             []string // for the go command
 	// Binary names a finished program in place of Package. image.Source explains these fields.
@@ -352,7 +353,7 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	cache.Hold(kept)
 	binary := &program.Executable{
 		Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1, TwoGodebugs: twoGodebugs, C: tools,
-		Packages: b.packages.isLocal, HasLookalikes: len(b.packages.lookalikes) > 0,
+		Packages: b.packages.isLocal, HasLookalikes: len(b.packages.lookalikes) > 0, HasUnlisted: slices.ContainsFunc(b.listed, listedPackage.isUnlisted),
 		Zones: filepath.Join(b.root, "lib", "time", "zoneinfo.zip"),
 	}
 	if err := os.Link(output, binary.Path); err != nil && !errors.Is(err, os.ErrExist) {

@@ -106,5 +106,5 @@ func Dependencies(ctx context.Context, s Source) ([]Dependency, error) {
 		return nil, err
 	}
 	listed, err := b.readListing()
-	return listed.dependencies(), err
+	return listed.dependencies(s), err
 }

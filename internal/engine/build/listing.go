@@ -61,13 +61,18 @@ func (l listing) isComplete() bool {
 	return len(l) > 0 && !slices.ContainsFunc(l, func(p listedPackage) bool { return p.Error != nil })
 }
 
+// isUnlisted reports whether a package is in vendor/, but not in its modules.txt. The go command accepts that up to "go 1.22".
+func (p listedPackage) isUnlisted() bool {
+	return !p.Standard && p.DepOnly && p.Module.Path == ""
+}
+
 // dependencies returns none for an incomplete listing, because the compiler says better what is wrong.
-func (l listing) dependencies() (all []Dependency) {
+func (l listing) dependencies(s Source) (all []Dependency) {
 	if !l.isComplete() {
 		return nil
 	}
 	for _, p := range l {
-		if p.Module.Path != "" {
+		if p.Module.Path != "" || p.isUnlisted() && !s.SkipsUnlisted {
 			all = append(all, p.Dependency)
 		}
 	}

@@ -17,9 +17,9 @@ type packageList struct {
 // classifyPackages sets builder.packages.
 func (b *builder) classifyPackages() {
 	s, l := b.source, packageList{isLocal: map[string]bool{}}
-	for _, d := range b.listed.dependencies() {
-		l.isLocal[d.ImportPath] = d.Module.release() == ""
-		isUnderTest := d.Module.Path == s.Module || strings.HasPrefix(s.Package+"/", d.Module.Path+"/")
+	for _, d := range b.listed.dependencies(b.source) {
+		l.isLocal[d.ImportPath] = d.Module.Path != "" && d.Module.release() == ""
+		isUnderTest := d.Module.Path != "" && (d.Module.Path == s.Module || strings.HasPrefix(s.Package+"/", d.Module.Path+"/"))
 		if s.Unoptimized && (isUnderTest || l.isLocal[d.ImportPath]) {
 			l.unoptimized = append(l.unoptimized, d.ImportPath)
 		}

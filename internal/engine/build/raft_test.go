@@ -97,6 +97,20 @@ func TestHooksKeepNamesAndVersionsInEachLayout(t *testing.T) {
 	}
 }
 
+func TestALibraryThatModulesTxtLacksIsKnown(t *testing.T) {
+	serveForks(t)
+	dir := moduleThatUses(t, forkPath, "raft.NewRaft()", getFork, "mod vendor", "mod edit -go=1.22 -droprequire="+forkPath)
+	if err := os.WriteFile(dir+"/vendor/modules.txt", nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for _, isOlder := range []bool{false, true} {
+		e := mustBuild(t, Source{Dir: dir, RaftHooks: true, SkipsUnlisted: isOlder})
+		if _, isListed := e.Packages[forkPath]; !e.HasUnlisted || e.Hooked == isOlder || isListed == isOlder {
+			t.Errorf("for an older case (%t), the build gives %+v", isOlder, e)
+		}
+	}
+}
+
 func TestALibraryThatDoesNotFitStaysUnchanged(t *testing.T) {
 	serveForks(t)
 	dir := moduleThatUses(t, forkPath, "raft.NewRaft()", getFork)

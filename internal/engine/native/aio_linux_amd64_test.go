@@ -73,6 +73,28 @@ func checkFaultsOfAIO(t *testing.T, b *Binary) {
 			}
 		}
 	})
+	t.Run("a synchronous write keeps only its page", func(t *testing.T) {
+		for _, c := range []struct {
+			part, kept string
+			isExact    bool
+		}{
+			{"syncsByOpen", "b", true}, {"syncsByFlag", "b", true}, {"syncsByAIO", "b", true},
+			{"syncsByOpen", "ab", false}, {"syncsByAIO", "ab", false},
+		} {
+			m := newMachine(t)
+			m.config.ExactSyncs = c.isExact
+			m.start(c.part).finish(Exit{})
+			var kept string
+			for _, file := range m.disk.FileStates() {
+				if file.Name == "/data/file" {
+					kept = strings.ReplaceAll(string(file.Durable), "\x00", "")
+				}
+			}
+			if kept != c.kept {
+				t.Errorf("%+v: the disk keeps %q", c, kept)
+			}
+		}
+	})
 	t.Run("a crash drops the later requests", func(t *testing.T) {
 		m := newMachine(t)
 		m.moment = func(op files.Op) bool {

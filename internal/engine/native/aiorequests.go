@@ -14,9 +14,6 @@ import (
 // These are the values of controlBlock.Command.
 const aioRead, aioWrite, aioSync, aioSyncData, aioPoll, aioReadVector, aioWriteVector = 0, 1, 2, 3, 5, 7, 8
 
-// These are the bits of controlBlock.TransferFlags. RWF_HIPRI and RWF_NOWAIT are known too, and have no effect.
-const rwfSyncData, rwfSync, rwfAppend, rwfKnown = 2, 4, 16, 31
-
 // controlBlock is a struct iocb.
 type controlBlock struct {
 	Data                             int64
@@ -135,7 +132,7 @@ func (r *aioRequest) read(p *Process, c *call) int64 {
 func (r *aioRequest) change(p *Process, c *call) int64 {
 	r.context.running++
 	if r.syncs() {
-		r.sync(p, r.Command == aioSyncData, 0)
+		r.sync(p)
 		return 0
 	}
 	f := r.open.file
@@ -146,9 +143,8 @@ func (r *aioRequest) change(p *Process, c *call) int64 {
 	if r.TransferFlags&rwfAppend != 0 {
 		r.Offset = f.Stat().Size
 	}
-	syncsAll := r.TransferFlags&rwfSync != 0 || f.Flags()&linux.O_SYNC == linux.O_SYNC
-	syncsData := r.TransferFlags&rwfSyncData != 0 || f.Synchronous()
-	syncs := syncsAll || syncsData
+	flags := r.open.flagsWith(int(r.TransferFlags))
+	syncs := flags&linux.O_DSYNC != 0
 	if p.config.DirectWritesWait && !syncs && r.isDirect() {
 		p.directWrites = append(p.directWrites, directWrite{request: r, bytes: slices.Clone(b)})
 		return 0
@@ -156,24 +152,26 @@ func (r *aioRequest) change(p *Process, c *call) int64 {
 	n := outcome(f.WriteAt(b, r.Offset))
 	p.noteWritten(c, r.open, b)
 	if n > 0 && syncs {
-		r.sync(p, !syncsAll, n)
+		r.await(p, n, func(done func(linux.Errno)) linux.Errno { return p.syncWritten(f, flags, done) })
 	} else {
 		p.completeAIO(r, n)
 	}
 	return 0
 }
 
-// sync starts a sync. If that succeeds, the request has the given result.
-func (r *aioRequest) sync(p *Process, dataOnly bool, result int64) {
-	if r.syncs() {
-		p.store(r.open.file)
-	}
+func (r *aioRequest) sync(p *Process) {
+	f := r.open.file
+	p.store(f)
+	r.await(p, 0, func(done func(linux.Errno)) linux.Errno { return f.Sync(r.Command == aioSyncData, done) })
+}
+
+// await starts a sync. If that succeeds, the request has the given result.
+func (r *aioRequest) await(p *Process, result int64, start func(done func(linux.Errno)) linux.Errno) {
 	if p.state == ended {
 		return
 	}
 	done := func(errno linux.Errno) { p.completeAIO(r, outcome(result, errno)) }
-	errno := r.open.file.Sync(dataOnly, done)
-	if errno != linux.Later {
+	if errno := start(done); errno != linux.Later {
 		done(errno)
 	}
 }

@@ -132,10 +132,10 @@ func (p *Process) endCall(c *call, result int64) {
 	if result != later && p.progress(c) != nil {
 		p.blockedCalls = slices.DeleteFunc(p.blockedCalls, func(b blockedCall) bool { return b.caller == c.Caller })
 	}
+	if result < 0 && !p.isProbeOfGo(c) {
+		p.noteRefusal(c, linux.Errno(-result))
+	}
 	if p.thread != nil {
-		if result < 0 {
-			p.noteRefusal(c, linux.Errno(-result))
-		}
 		p.signalHeader().Signalled = p.hasSignal(p.thread)
 		p.thread = nil
 	}

@@ -24,8 +24,10 @@ func TestCallsOfCAreThoseOfLinux(t *testing.T) {
 	if out, err := compile.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	const common = "transfers timeouts hangups interruptions masks timers frames machine locks addresses ends aioTransfers aioRefusals aioWaits"
-	t.Run("binary", func(t *testing.T) { compareCalls(t, program, build.Source{Binary: program}, common+" process last") })
+	const common = "transfers timeouts hangups interruptions masks timers frames machine locks addresses ends aioTransfers aioRefusals aioWaits transferFlags"
+	t.Run("binary", func(t *testing.T) {
+		compareCalls(t, program, build.Source{Binary: program}, common+" process last")
+	})
 	t.Run("cgo", func(t *testing.T) { compareCalls(t, program, build.Source{Dir: "testdata/calls", Cgo: true}, common) })
 	t.Run("faults of AIO", func(t *testing.T) { checkFaultsOfAIO(t, mustBuild(t, build.Source{Binary: program})) })
 	t.Run("idle fork", func(t *testing.T) { checkIdleFork(t, program) })

@@ -178,9 +178,7 @@ func (p *Process) fcntl(c *call, o *open) int64 {
 		if c.int(2)&async != 0 && p.thread != nil {
 			return p.lackPart(c, "with O_ASYNC")
 		}
-		if o.flags = o.flags&^settable | c.int(2)&settable; o.file != nil {
-			o.file.SetFlags(o.flags)
-		}
+		o.setFlags(o.flags&^settable | c.int(2)&settable)
 	default:
 		return p.lock(c, o)
 	}
@@ -234,14 +232,18 @@ func (p *Process) readAt(c *call, o *open) int64 {
 	return n
 }
 
-// readVector is readv(2) and preadv(2).
-func (p *Process) readVector(c *call, o *open) int64 {
-	offset := int64(-1)
-	if c.Number != sysReadv {
-		if offset = c.Args[3]; offset < 0 {
-			return failure(linux.EINVAL)
-		}
+// readVector is readv(2).
+func (p *Process) readVector(c *call, o *open) int64 { return p.readParts(c, o, -1) }
+
+// readVectorAt is preadv(2).
+func (p *Process) readVectorAt(c *call, o *open) int64 {
+	if c.Args[3] < 0 {
+		return failure(linux.EINVAL)
 	}
+	return p.readParts(c, o, c.Args[3])
+}
+
+func (p *Process) readParts(c *call, o *open, offset int64) int64 {
 	parts, b := p.vector(c.Args[1], c.Args[2])
 	n := p.readInto(c, o, b, offset)
 	p.scatter(parts, b[:max(n, 0)])
@@ -296,8 +298,8 @@ func (p *Process) writeAt(c *call, o *open) int64 {
 // written makes a write wait if it has to: for room, or for the disk.
 func (p *Process) written(c *call, o *open, n int64) int64 {
 	p.noteWritten(c, o, c.in[0])
-	if o.file != nil && n > 0 && o.file.Synchronous() && p.state != ended {
-		return p.await(c, n, o.file.AfterWrite)
+	if o.file != nil && n > 0 && o.flags&linux.O_DSYNC != 0 && p.state != ended {
+		return p.await(c, n, func(done func(linux.Errno)) linux.Errno { return p.syncWritten(o.file, o.flags, done) })
 	}
 	o.full = o.full || n < int64(len(c.in[0])) || n < 0
 	return p.block(c, o, sockets.Sending, n)

@@ -439,6 +439,22 @@ func (p *Process) syncAll(c *call) int64 {
 	return p.await(c, 0, p.config.Files.Sync)
 }
 
+// syncFileSystem is syncfs(2). Pipes, sockets and the files of an image are not on the disk.
+func (p *Process) syncFileSystem(c *call, o *open) int64 {
+	switch {
+	case !p.config.ExactSyncs:
+		return p.syncAll(c)
+	case o.flags&linux.O_PATH != 0:
+		return failure(linux.EBADF)
+	case o.file == nil:
+		return 0
+	}
+	if p.storeAll(); p.state == ended {
+		return 0
+	}
+	return p.await(c, 0, p.config.Files.SyncAndReport)
+}
+
 func (p *Process) flock(c *call, f *files.File) int64 {
 	return p.awaitLock(c, f, func(done func(linux.Errno)) linux.Errno { return f.Flock(c.int(1), done) })
 }

@@ -14,7 +14,6 @@ import (
 
 // noteFailure follows a call that has failed.
 func (p *Process) noteFailure(row *callRow, c *call, errno linux.Errno) {
-	const nameMemory = 0x53564d41 // PR_SET_VMA, which the runtime tries
 	limited := p.config.Limited
 	switch {
 	case row.level.hasFallback, c.Number == sysPrctl && c.Args[0] == nameMemory:

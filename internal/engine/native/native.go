@@ -51,6 +51,10 @@ type Config struct {
 	AIO bool
 	// DirectWritesWait lets a sync overtake an asynchronous write with O_DIRECT.
 	DirectWritesWait bool
+	// ExactSyncs lets a synchronous write and syncfs cover only what Linux covers, and gives the kernel preadv2 and pwritev2.
+	ExactSyncs bool
+	// CopiesStrings lays the arguments and the environment of C code side by side on its first stack, as Linux does.
+	CopiesStrings bool
 	// Observer may be nil. It needs a Scheduler.
 	Observer Observer
 	// HidesKernel is called when the process asks for routes, or uses a file of /proc or /sys that is not a basic one. With
@@ -83,6 +87,8 @@ type Config struct {
 	Raft RaftListener // it may be nil
 	// Limited hears of the calls that the simulator ignores or refuses. Files and Sockets have their own.
 	Limited linux.LimitationListener
+	// Refused gets each call that Process.Refused would name. It may be nil.
+	Refused func(name string)
 
 	Files   *files.FS
 	Sockets *sockets.Stack

@@ -7,16 +7,32 @@ import (
 	"time"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/engine/linux/sockets"
 )
 
-// refusals names the calls of C code that have failed only in the simulator. Most programs go on without them.
+// refusals names the calls that have failed only in the simulator. Most programs go on without them.
 type refusals struct {
 	lock  sync.Mutex
 	names []string
 	last  map[string]int64 // only of a process: its monotonic clock at the last refusal of each call
 }
 
-// noteRefusal follows a call of C code that has failed.
+// nameMemory is PR_SET_VMA, an option of prctl that Go's runtime tries.
+const nameMemory = 0x53564d41
+
+// isProbeOfGo reports whether each Go program makes a call, to learn what the kernel has.
+func (p *Process) isProbeOfGo(c *call) bool {
+	const multipathTCP = 262
+	switch {
+	case p.thread != nil:
+		return false
+	case c.Number == sysSocket:
+		return c.int(0) == sockets.AF_INET6 || c.int(2) == multipathTCP
+	}
+	return c.Caller == 0 || c.Number == sysPrctl && c.Args[0] == nameMemory
+}
+
+// noteRefusal follows a call that has failed.
 func (p *Process) noteRefusal(c *call, errno linux.Errno) {
 	var name string
 	switch level := p.table()[c.Number].level; {
@@ -37,6 +53,9 @@ func (p *Process) noteRefusal(c *call, errno linux.Errno) {
 }
 
 func (p *Process) addRefusal(name string) {
+	if p.config.Refused != nil {
+		p.config.Refused(name)
+	}
 	p.refusals.add(name)
 	p.binary.refusals.add(name)
 	if p.refusals.last == nil {
@@ -54,7 +73,7 @@ func (r *refusals) add(name string) {
 	}
 }
 
-// Refused returns the calls that the simulator has refused to the program's C code in any run so far.
+// Refused returns the calls that the simulator has refused to the program in any run so far.
 func (b *Binary) Refused() []string {
 	b.refusals.lock.Lock()
 	defer b.refusals.lock.Unlock()

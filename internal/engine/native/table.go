@@ -47,8 +47,10 @@ var systemCalls = []callRow{
 	{"epoll_create1", "n", (*Process).epollCreate, full},
 	{"dup3", "nnn", onOpen((*Process).duplicateTo), full},
 	{"pipe2", "nn", (*Process).pipe, full},
-	{"preadv", "nnnn", reading((*Process).readVector), full},
+	{"preadv", "nnnn", reading((*Process).readVectorAt), full},
 	{"pwritev", "nvnn", atWrite(onOpen((*Process).writeAt)), full},
+	{"preadv2", "nnnnnn", reading(withTransferFlags((*Process).readVector, (*Process).readVectorAt)), full},
+	{"pwritev2", "nvnnnn", atWrite(onOpen((*Process).writeWithFlags)), full},
 	{"poll", "nnn", (*Process).poll, full},
 	{"ppoll", "nntu", withMask(3, (*Process).poll), full},
 	{"select", "nnnnt", (*Process).selectReady, full},
@@ -75,7 +77,7 @@ var systemCalls = []callRow{
 	{"fallocate", "nnnn", afterPlaceInC(openedPath, onFile(linux.ESPIPE, func(_ *Process, c *call, f *files.File) int64 {
 		return failure(f.Allocate(c.int(1), c.Args[2], c.Args[3]))
 	})), partial("no modes that move bytes")},
-	{"syncfs", "n", afterPlaceInC(openedPath, onOpen(func(p *Process, c *call, _ *open) int64 { return p.syncAll(c) })), full},
+	{"syncfs", "n", afterPlaceInC(openedPath, onOpen((*Process).syncFileSystem)), full},
 	{"sync_file_range", "u", afterPlaceInC(openedPath, (*Process).advise), fixed("it makes nothing durable")},
 	{"fadvise64 readahead", "u", (*Process).advise, fixed("")},
 
@@ -225,7 +227,7 @@ var systemCalls = []callRow{
 	{"getpriority", "", returns(20), fixed("")},
 	{"copy_file_range pidfd_open pidfd_send_signal rseq", "", fails(linux.ENOSYS), optional("ENOSYS")},
 	{"statx openat2 io_uring_setup capget capset pkey_alloc userfaultfd sched_getattr sched_setattr", "", fails(linux.ENOSYS), refused("ENOSYS")},
-	{"membarrier memfd_create close_range preadv2 pwritev2 epoll_pwait2 fanotify_init", "", fails(linux.ENOSYS), refused("ENOSYS")},
+	{"membarrier memfd_create close_range epoll_pwait2 fanotify_init", "", fails(linux.ENOSYS), refused("ENOSYS")},
 	{"bpf perf_event_open seccomp landlock_create_ruleset get_mempolicy set_mempolicy mbind", "", fails(linux.ENOSYS), refused("ENOSYS")},
 	{"splice", "", fails(linux.EINVAL), optional("EINVAL")},
 	{"wait4 waitid", "", (*Process).waitForIdleChild, refused("ECHILD")},

@@ -15,6 +15,8 @@ type Executable struct {
 	Packages map[string]bool `json:",omitempty"`
 	// HasLookalikes says that the program depends on build.Source.GuessesPackages.
 	HasLookalikes bool `json:",omitempty"`
+	// HasUnlisted says that it depends on build.Source.SkipsUnlisted.
+	HasUnlisted bool `json:",omitempty"`
 	// Module is the module under test. In a local folder, its Version is "" unless the user has named one.
 	Module, Version string
 	// CoverFolders has the source folder of each package, by import path. It is nil without coverage counters.

@@ -13,10 +13,10 @@ import (
 )
 
 // Newest is the version of new cases.
-const Newest = 4
+const Newest = 5
 
 // NewestSearch is the last version that has changed which faults the seeds of real servers get.
-const NewestSearch = 2
+const NewestSearch = 5
 
 // Each version from 1 on has these values of the older numbers, unless the case names others.
 const (
@@ -58,6 +58,9 @@ type Behaviour struct {
 	DirectWritesWait bool // a sync can overtake an asynchronous write with O_DIRECT
 	KnowsPackages    bool // the build says which packages are not of the standard library; older cases guess that from their paths
 	SnapshotHooks    bool // the known Raft libraries report their snapshots
+	ExactSyncs       bool // see native.Config
+	CopiesStrings    bool // see native.Config
+	KnowsUnlisted    bool // a vendored package counts even if vendor/modules.txt lacks it
 
 	// The course of a run.
 	ConfirmsRemoval bool // the operator wipes a disk only after a confirmed removal
@@ -70,6 +73,7 @@ type Behaviour struct {
 	WatchesOweReads bool // if writes have no positions, a watch must catch up with those of reads
 	LastDelete      bool // a feed that may skip changes must show a delete at the end
 	EndsAtOnce      bool // a run can end after any turn of a process, and not only at a look of the referee
+	ReadErrorsEnd   bool // the read errors of disks end with the faults
 
 	// The search.
 	Elections      bool // some seeds have the profile elections
@@ -82,6 +86,7 @@ type Behaviour struct {
 	WritePointsInC bool // so is a write through the C library
 	Yields         bool // goroutines of Go tests yield at the first passages of each place
 	Snapshots      bool // seeds have bulk writes and time jumps, and aim at snapshots and at forwarded requests
+	AimsInBursts   bool // in a long history, the faults outlast a slow snapshot, and a crash aims at the second snapshot
 }
 
 // Of returns the behaviour of a case.
@@ -120,6 +125,11 @@ func Of(k Keys) Behaviour {
 		MapsCache:        k.Version >= 2,
 		CleanLines:       k.Version >= 2,
 		Rereads:          k.Version >= 2,
+		ExactSyncs:       k.Version >= 5,
+		CopiesStrings:    k.Version >= 5,
+		KnowsUnlisted:    k.Version >= 5,
+		ReadErrorsEnd:    k.Version >= 5,
+		AimsInBursts:     k.Version >= 5,
 		DirectWritesWait: k.Version >= 4,
 		LastDelete:       k.Version >= 4,
 		WritesToReread:   k.Version >= 3,

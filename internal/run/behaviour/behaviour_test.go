@@ -35,6 +35,9 @@ func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
 	version3.WritesToReread, version3.WatchesOweReads, version3.WritePointsInC, version3.Yields = true, true, true, true
 	version4 := version3
 	version4.Version, version4.DirectWritesWait, version4.LastDelete = 4, true, true
+	version5 := version4
+	version5.Version, version5.ExactSyncs, version5.CopiesStrings = 5, true, true
+	version5.KnowsUnlisted, version5.ReadErrorsEnd, version5.AimsInBursts = true, true, true
 	for _, c := range []struct {
 		keys Keys
 		want Behaviour
@@ -50,6 +53,7 @@ func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
 		{Implied(2), version2},
 		{Implied(3), version3},
 		{Implied(4), version4},
+		{Implied(5), version5},
 		{Keys{Version: 1, Runtime: 2, Revision: 2, IsCalm: true}, asVersion1(calm)},
 	} {
 		if diff := cmp.Diff(c.want, Of(c.keys)); diff != "" {

@@ -57,6 +57,7 @@ func TestProgramsFollowTheParsedSeedFile(t *testing.T) {
 		"run.behaviour = 3":                     {},
 		"run = { revision = 0, behaviour = 3 }": {outerGodebug: true},
 	} {
+		want.skipsUnlisted = true
 		s.PreferVariantOf(fmt.Sprintf(file, keys))
 		if s.variant != want {
 			t.Errorf("%q gives %+v, want %+v", keys, s.variant, want)

@@ -21,6 +21,7 @@ type bulk struct {
 	worked   time.Duration // by all programs
 	lateJump time.Duration // see jumpTime
 	jumps    uint64        // that have moved the clocks
+	skipped  time.Duration // by these
 	readsOn  sim.Time      // see waitsForBulk: the referee waits until then
 	busyAt   sim.Time      // see watchDisks
 	limit    time.Duration // of the cost, for the current burst

@@ -5,11 +5,13 @@ package cluster
 import (
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
@@ -215,6 +217,49 @@ func TestALongHistoryIsFoundAndShrunk(t *testing.T) {
 	small, err := shrink.Do(t.Context(), shrink.Config{Catalogue: catalogueOf(t, s), Case: c, Signature: res.Signature, Workers: 1, Runs: 15})
 	if err != nil || !small.After.Readable() {
 		t.Errorf("shrink leaves %+v; error: %v", small, err)
+	}
+}
+
+func TestTheFaultsOutlastASlowSnapshot(t *testing.T) {
+	s := compactor(t, keyRequests+"[snapshots]\nbulk_writes = 2500\ntime_jump = '0s'", "-quirk=blocks-and-forgets")
+	if _, res := recordedRun(t, s, 6); res.Signature != "LIN/not-linearizable" {
+		t.Errorf("no restart shows the loss: %v", res.Violations)
+	}
+}
+
+func TestCrashesMeetTheSnapshotsOfOneServer(t *testing.T) {
+	hasGap := func(res *scenarios.Result) bool {
+		return slices.ContainsFunc(evidence.Judge(&res.Evidence).Thin, func(g evidence.Gap) bool { return g.Name == "no-crash-in-snapshot" })
+	}
+	s := compactor(t, keyRequests+"[snapshots]\nbulk_writes = 2500")
+	if _, res := recordedRun(t, s, 6); res.Signature != "" || res.Evidence.Snapshots.Crashes.Of("kill") == 0 || hasGap(res) {
+		t.Errorf("got %v, and %+v", res.Violations, res.Evidence.Snapshots)
+	}
+	s.file.Survives = []string{"kill", "pause"}
+	if _, res := recordedRun(t, s, 6); !hasGap(res) {
+		t.Errorf("without the fault aimed: %+v", res.Evidence.Snapshots)
+	}
+}
+
+func TestAFindingNamesTheKeyOfItsCause(t *testing.T) {
+	const bulk, jump, lost = "bulk #0 = at 1s 200 writes", "time-jump #0 = at 1.9s by 5m", "LIN/not-linearizable"
+	for quirk, want := range map[string]string{"keeps-ten": needsBulk, "expires": fmt.Sprintf(needsJump, 5*time.Minute)} {
+		r := playFor(t, compactor(t, keyRequests, "-quirk="+quirk), 2*time.Second, bulk, jump)
+		r.ends(t, lost, "")
+		if got := r.Violations[0].Parts.OnCase; got != want {
+			t.Errorf("%s: got %q", quirk, got)
+		}
+	}
+}
+
+func TestAPassNamesTheCallsThatGoCodeWasRefused(t *testing.T) {
+	for quirk, want := range map[string]string{"": "[]", "tries-xattr": "[{setxattr 1}]"} {
+		r := playFor(t, compactor(t, keyRequests, "-quirk="+quirk), time.Second)
+		r.ends(t, "", "")
+		isNamed := strings.Contains(fmt.Sprint(evidence.Judge(&r.Evidence).Off), "refused system calls: setxattr")
+		if got := fmt.Sprint(r.Evidence.Refused); got != want || isNamed != (quirk != "") {
+			t.Errorf("%q: got %s", quirk, got)
+		}
 	}
 }
 

@@ -165,7 +165,9 @@ func (p *packer) program(ctx context.Context, name string, source build.Source) 
 		same.RaftHooks = hooks
 		for _, same.OuterGodebug = range valuesOf(source.OuterGodebug, b.TwoGodebugs) {
 			for _, same.GuessesPackages = range valuesOf(source.GuessesPackages, b.HasLookalikes) {
-				p.Programs[keyOf(same)] = packed
+				for _, same.SkipsUnlisted = range valuesOf(source.SkipsUnlisted, b.HasUnlisted) {
+					p.Programs[keyOf(same)] = packed
+				}
 			}
 		}
 	}

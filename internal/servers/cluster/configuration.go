@@ -75,7 +75,7 @@ func (s *System) serversAssert() bool {
 // hashOfPrograms hashes the programs of older cases: with their GODEBUG defaults, and without hooks. Stores have such hashes,
 // and would take a new hash of the same source for a fix.
 func (s *System) hashOfPrograms(serverArgs []string, roles []*clusterfile.Role) string {
-	if older, err := s.inVariant(variant{runtime1: s.runtime1, outerGodebug: true, unhooked: true, guessesPackages: true}); err == nil {
+	if older, err := s.inVariant(variant{runtime1: s.runtime1, outerGodebug: true, unhooked: true, guessesPackages: true, skipsUnlisted: true}); err == nil {
 		s = older
 	}
 	all := sha256.New()
@@ -123,6 +123,7 @@ var laterFields = []string{
 	"File.Snapshots", "Plan.TTL", "Plan.alwaysExpires",
 	"Plan.isolation", "Plan.watchesSkip", "Role.LeadsTerm", "Role.LeadsWith",
 	"Table.Extended", "Request.Extras", "verb.optional", "Plan.positions", "clientKind.positions", "clientKind.scanned",
+	"File.MaxDown", "Plan.watchesRepeat",
 }
 
 // spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.

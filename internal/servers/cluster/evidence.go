@@ -66,12 +66,21 @@ func (w *world) evidence() evidence.Counts {
 	w.addUnreached(&c)
 	w.workload.AddEvidence(&c)
 	w.addJumpEvidence(&c)
+	w.addSnapshotCrashes(&c)
+	c.Refused = w.counts.refused
 	for _, name := range []string{requests.TransferLeader, requests.TakeSnapshot} {
 		if w.file.Operator != nil && w.config.Servers > 1 && c.Asked.Of(name) > 0 {
 			c.Operated.Add(name, c.Answered.Of(name))
 		}
 	}
 	return c
+}
+
+// noteRefusal is a native.Config.Refused.
+func (w *world) noteRefusal(name string) {
+	if r := &w.counts.refused; r.Of(name) == 0 && len(*r) < evidence.MostRefused {
+		r.Add(name, 1)
+	}
 }
 
 // obstacle returns why a family of faults can never strike the cluster, or "".

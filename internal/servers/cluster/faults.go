@@ -45,6 +45,9 @@ func (w *world) Disturb(d sim.Disturbance) {
 }
 
 func (w *world) strike(d sim.Disturbance) {
+	if p := d.Key.Purpose(); p == w.leftOut || p == nemesis.PurposeTermAt && !w.MayStop(d.Key.Subject().A) {
+		return
+	}
 	w.disturbed[d.Key.Purpose()]++
 	w.nemesis.Injected(d)
 	switch down := time.Duration(d.Value.For); d.Key.Purpose() {
@@ -97,6 +100,25 @@ func (w *world) strikeAimed(aimed sim.Disturbance) {
 // The methods below implement faults.World, together with stage.Links and faults.Basic.
 
 func (w *world) Up(id sim.ProcID) bool { return w.node(id).up() }
+
+// MayStop reports whether the key max_down lets a fault stop a server. A server is down until it is ready again.
+func (w *world) MayStop(id sim.ProcID) bool {
+	if w.file.MaxDown == 0 {
+		return true
+	}
+	var down int64
+	for _, n := range w.servers() {
+		isReady := n.up() && n.life.ready
+		if n.Proc == id && !isReady {
+			return true
+		}
+		hasLeft := n.retired && !n.up()
+		if n.begun && !isReady && !hasLeft {
+			down++
+		}
+	}
+	return down < w.file.MaxDown
+}
 
 func (w *world) Leader() sim.ProcID { return w.nemesis.Leader() }
 
@@ -178,10 +200,15 @@ func (n *node) survives(m nemesis.Moment) bool {
 		return true // what a dying process has stored in mapped files reaches them
 	}
 	w.counts.moments[m]++
-	if w.nemesis.AtMoment(n.Proc, m) {
+	isRare := w.nemesis.AtMoment(n.Proc, m)
+	if isRare {
 		w.workload.Bulk.KeepRecent()
 	}
-	if !n.Survive(uint8(m), n.lives) {
+	if m != nemesis.MomentSent {
+		n.seeDiskCall(isRare)
+	}
+	mayStop := w.MayStop(n.Proc)
+	if mayStop && !n.Survive(uint8(m), n.lives) {
 		if n.Death == stage.PowerLost {
 			n.sockets.PowerLost()
 		}
@@ -189,6 +216,9 @@ func (n *node) survives(m nemesis.Moment) bool {
 	}
 	if m == nemesis.Moment(files.OpSync) {
 		w.queue(w.nemesis.SyncBegins(n.Proc))
+	}
+	if !mayStop {
+		return true
 	}
 	if down, yes := w.nemesis.Terminates(n.Proc, n.lives, m); yes {
 		n.terminate(down)
@@ -239,6 +269,9 @@ func (w *world) roll() {
 		return
 	}
 	n := w.nodes[at]
+	if !w.MayStop(n.Proc) { // the next server that becomes ready asks again
+		return
+	}
 	n.build, r.last = r.build, n
 	w.counts.upgrades++
 	w.note(n.Proc, kindUpgraded, fmt.Sprintf("gets %s for its next start", buildWords(n.build)), "build", n.build+1, "mark", 1)

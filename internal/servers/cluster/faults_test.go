@@ -112,6 +112,37 @@ func TestPauseAndSuspend(t *testing.T) {
 	}
 }
 
+func TestMaxDownLimitsEachWayToStopAServer(t *testing.T) {
+	const first = "crash-at n2 #0 = at 10ms for 5s"
+	for _, second := range []string{
+		"crash-at n1 #0 = at 400ms for 10ms", "power-at n1 #0 = at 400ms for 10ms", "term-at n1 #0 = at 400ms for 10ms",
+		"blackout #0 = at 400ms for 10ms side n1", "crash n1 sync t1 #4 = for 10ms",
+	} {
+		for limit, want := range map[string]int{"max_down = 1": 0, "max_down = 2": 1} {
+			r := play(t, systemOf(t, "", "#faults", limit), first, second)
+			if got := len(r.events("n1", kind.Ended, "")); got != want {
+				t.Errorf("with %s, %q stops %d servers", limit, second, got)
+			}
+		}
+	}
+}
+
+func TestReadErrorsEndWithTheFaults(t *testing.T) {
+	s := systemOf(t, "")
+	cat := catalogueOf(t, s)
+	text := seedFile(s, time.Second, "read-errors n1 #0 = at 400ms for 1h running", "crash-at n1 #0 = at 900ms for 1s")
+	for version, fails := range map[string]bool{"behaviour = 4": true, "behaviour = 5": false} {
+		file, err := cat.ParseSeedFile("test.seed", []byte(strings.Replace(text, "runtime = 2", version, 1)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		res := mustRun(t, scenarios.NewRunner(cat), file.Case, scenarios.RunOptions{})
+		if (res.Counts.Disk.ReadErrors > 0) != fails {
+			t.Errorf("with %s, %d reads fail after the faults", version, res.Counts.Disk.ReadErrors)
+		}
+	}
+}
+
 func TestKillAndPowerLossDiffer(t *testing.T) {
 	s := systemOf(t, "no-sync")
 	play(t, s, "crash-at n1 #0 = at 1.49s for 100ms").ends(t, "", "")

@@ -57,6 +57,7 @@ func (n *node) opensToWrite(inode uint64, calls *native.Stack) {
 		h.firstOpens[inode] = n.world.stage.Kernel.Now()
 	}
 	h.writers[inode] = calls
+	n.seeSnapshotCode(calls)
 }
 
 // fileAtRisk is a file just before a power loss.

@@ -83,6 +83,7 @@ type life struct {
 	down      time.Duration // with stopping: from its exit to the next start
 	gaveUp    string        // its line with a part from role.givesUp
 	trouble   diskTrouble
+	snapshot  nearSnapshot
 	stalled   []stalled // only in a run that is recorded or told
 
 	recovery     recovery
@@ -255,6 +256,8 @@ func (n *node) processConfig(l *life) native.Config {
 		KnowsPackages:    w.switches.KnowsPackages,
 		AIO:              w.switches.AIO,
 		DirectWritesWait: w.switches.DirectWritesWait,
+		ExactSyncs:       w.switches.ExactSyncs,
+		CopiesStrings:    w.switches.CopiesStrings,
 		HidesKernel:      w.hidesKernel,
 		Memory:           n.role.Memory,
 		LastBoot:         n.lastBoot,
@@ -272,6 +275,7 @@ func (n *node) processConfig(l *life) native.Config {
 			c.WritePlacesInC = w.switches.WritePointsInC
 		}
 		c.Written, c.AllWritten, c.OpensToWrite = w.written, w.allWritten, n.opensToWrite
+		c.Refused = w.noteRefusal
 		n.raft.node, c.Raft = n, &n.raft
 		c.FileWritten = func(name string, b []byte) { n.fileWritten(l, name, b) }
 		if n.isBinary() {
@@ -388,6 +392,7 @@ func (n *node) bury() {
 	n.endLine()
 	n.judgeRecovered(nil)
 	n.noteStalled()
+	n.countSnapshotCrash()
 	restarts := true
 	switch cause {
 	case stage.PowerLost:

@@ -44,6 +44,9 @@ func (r rules) EndFaults() {
 	r.stage.EndFaults()
 	for _, n := range r.servers() {
 		n.Disk.Full(0, 0)
+		if r.switches.ReadErrorsEnd {
+			n.Disk.EndReadErrors()
+		}
 		if !n.up() && n.begun && !n.GivenUp() {
 			n.ScheduleRestart(0)
 		}

@@ -18,15 +18,19 @@ import (
 )
 
 // variant has what the options of a case change in its programs. New cases have the zero value.
-type variant struct{ runtime1, outerGodebug, unhooked, guessesPackages bool }
+type variant struct{ runtime1, outerGodebug, unhooked, guessesPackages, skipsUnlisted bool }
 
 func variantOf(b behaviour.Behaviour) variant {
-	return variant{runtime1: b.Runtime1, outerGodebug: !b.OwnGodebug, unhooked: !b.SnapshotHooks, guessesPackages: !b.KnowsPackages}
+	return variant{
+		runtime1: b.Runtime1, outerGodebug: !b.OwnGodebug, unhooked: !b.SnapshotHooks,
+		guessesPackages: !b.KnowsPackages, skipsUnlisted: !b.KnowsUnlisted,
+	}
 }
 
 func (v variant) apply(source build.Source) build.Source {
 	source.Runtime1, source.OuterGodebug = v.runtime1, v.outerGodebug
 	source.GuessesPackages = v.guessesPackages
+	source.SkipsUnlisted = v.skipsUnlisted
 	source.RaftHooks = source.RaftHooks && !v.unhooked
 	return source
 }
@@ -60,6 +64,9 @@ func (s *System) inVariant(v variant) (*System, error) {
 	}
 	if !s.hasLookalikes {
 		v.guessesPackages = s.guessesPackages
+	}
+	if !s.hasUnlisted {
+		v.skipsUnlisted = s.skipsUnlisted
 	}
 	if hooksChangeNothing := !s.unhooked && !s.hasHooks; hooksChangeNothing {
 		v.unhooked = false

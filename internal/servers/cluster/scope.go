@@ -34,6 +34,9 @@ func (s *System) Tested(identity string) *evidence.Tested {
 	if f.Progress > 0 { // any limit is more than none
 		t.AddPromise(evidence.Rules{"LIVE/quorum-without-answer"}, "faults.progress", math.MaxInt64-int64(f.Progress))
 	}
+	if f.MaxDown > 0 { // any limit is less than none
+		t.AddPromise(evidence.AllRules(), "faults.max_down", f.MaxDown-clusterfile.MostDown-1)
+	}
 	t.NoteLoose(evidence.Rules{"CRASH/" + ruleRace}, clusterfile.FlagRace, f.Choices[clusterfile.FlagRace] != "true")
 	t.NoteLoose(evidence.Rules{"LIN/dropped-took-effect"}, "no_effect", true)
 	t.NoteLoose(evidence.Rules{"CRASH/program-ended"}, "gives_up", strings.Contains(identity, givesUpMark))

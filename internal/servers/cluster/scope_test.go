@@ -27,6 +27,8 @@ func TestEachWeakerKeyNarrowsTheScope(t *testing.T) {
 		{less: `faults: window = "1s"`},
 		{less: `faults: recovery = "1h"`},
 		{less: `faults: work = "1m"`},
+		{less: `faults: max_down = 64`},
+		{more: `faults: max_down = 2`, less: `faults: max_down = 1`},
 		{more: `faults: progress = "3s"`},
 		{more: `faults: progress = "3s"`, less: `faults: progress = "4s"`},
 		{more: `workload: unjudged = { compact = 1 }`},

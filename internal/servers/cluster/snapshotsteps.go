@@ -5,6 +5,7 @@ import "raftsim/internal/run/kind"
 // snapshotStep takes a report of the server's Raft library. index is 0 if it is unknown.
 func (n *node) snapshotStep(step kind.SnapshotStep, index uint64) {
 	n.countSnapshot(step, index)
+	n.seeSnapshotStep(step)
 	if step == kind.SnapshotBegins || step == kind.SnapshotTaken {
 		n.world.workload.Bulk.KeepRecent()
 	}

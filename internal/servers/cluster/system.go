@@ -45,6 +45,7 @@ type System struct {
 	variant                      // of binaries
 	twoGodebugs   bool           // some program depends on variant.outerGodebug
 	hasLookalikes bool           // some program depends on variant.guessesPackages
+	hasUnlisted   bool           // the same for variant.skipsUnlisted
 	hasHooks      bool           // some program has hooks in a Raft library
 	others        *otherVariants // nil before Compile
 

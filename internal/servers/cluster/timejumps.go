@@ -18,6 +18,7 @@ func (w *world) jumpTime(by time.Duration) {
 	}
 	w.bulk.lateJump = 0
 	w.bulk.jumps++
+	w.bulk.skipped += by
 	for _, n := range w.servers() {
 		if e := w.stage.Events; e != nil && n.up() {
 			e.Add(n.Proc, kind.Told, fmt.Sprintf("sees its clocks skip %v", by), "mark", 1)

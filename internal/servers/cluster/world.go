@@ -29,15 +29,15 @@ type world struct {
 	faults.Basic
 	stage.Links
 
-	system    *System
-	file      *clusterfile.File
-	model     files.Model
-	lineKinds logs.Kinds
-	worker    *native.Worker
-	stage     stage.Run
-	values    []string // of the settings
-	onExt4    *world   // see judgeModel
-	onlyExt4  bool     // it is that world
+	system     *System
+	file       *clusterfile.File
+	model      files.Model
+	lineKinds  logs.Kinds
+	worker     *native.Worker
+	stage      stage.Run
+	values     []string // of the settings
+	further    *world   // see addRemarks
+	difference          // of that world
 
 	run
 }
@@ -116,7 +116,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		w.concludeControl(o)
 		return o, nil
 	}
-	return o, w.judgeModel(v, c, o)
+	return o, w.addRemarks(v, c, o)
 }
 
 // play makes the steps of the run, and ends the processes.
@@ -325,7 +325,10 @@ type counts struct {
 	runs.Counts
 	aimed []sim.Purpose // faults at cues that package faults does not count
 
-	snapshots evidence.ByName // by use
+	snapshots       evidence.ByName // by use
+	hadSnapshot     bool            // see snapshotcrashes.go
+	snapshotCrashes uint64
+	refused         evidence.ByName // system calls
 
 	resets, terms, forced, upgrades, replaced, rejoined, unconfirmed, excused, goroutines uint64
 	moments                                                                               [nemesis.Moments]uint64

@@ -11,6 +11,9 @@ const (
 	windowTimeouts   = 10
 	recoveryTimeouts = 30
 	leastRecovery    = 2 * time.Second
+
+	// MostDown is the highest value of File.MaxDown.
+	MostDown = 64
 )
 
 var (
@@ -42,6 +45,11 @@ var (
 			"response. Waiting does not count as work.",
 		example: `"3s"`,
 	})
+	keyMaxDown = declare(faultKeys, "max_down", aNumber(1, MostDown), about{
+		doc: "No kill, power loss or SIGTERM of a fault stops a server while so many others are down. A server is down until it is " +
+			"ready again. Set it if your servers keep their data only in memory.",
+		example: "1", otherwise: "no limit",
+	})
 	keySurvives = declare(faultKeys, "survives", aListOfFaults(), about{
 		doc:     "The faults that your servers must survive. raftsim injects only these.",
 		example: `["kill", "partition"]`, otherwise: "all faults",
@@ -65,6 +73,7 @@ func (f *File) readFaults(t table) {
 	f.Recovery = keyRecovery.readOr(t, max(recoveryTimeouts*f.Timeout, leastRecovery))
 	f.Progress = keyProgress.readAtLeast(t, f.Timeout)
 	f.Work = keyWork.read(t)
+	f.MaxDown = keyMaxDown.read(t)
 	named := func(k key[[]string]) (names []string) {
 		for _, name := range k.read(t) {
 			name = strings.ToLower(strings.TrimSpace(name))

@@ -41,6 +41,7 @@ type File struct {
 	Disk                      files.Model
 	LaterPOSIX                bool          // some runs change to the model posix once a server serves
 	Progress                  time.Duration // 0 without the key
+	MaxDown                   int64         // the same
 	Plan                      *workload.Plan
 	Snapshots                 Snapshots
 	Choices                   Choices

@@ -138,7 +138,7 @@ func surroundings(set *keySet, d *declaration) (start, lastTable string) {
 		return whole + server, "[server.leads]\nlog = 'a ${term}'\n"
 	case keyIsolation.declaration:
 		return top + master + goClient, load + "operations = { get = 1, put = 1, txn = 1 }\n"
-	case keyWatches.declaration:
+	case keyWatches.declaration, keyWatchRepeats.declaration:
 		return top + master + goClient, load + "positions = 'store'\noperations = { get = 1, put = 1, watch = 1 }\n"
 	case keyRowKey.declaration, keyRowValue.declaration:
 		return whole + "operations = { get = 1, put = 1, scan = 1 }\n[[client]]\nhttp = 1\noperations = ['scan']\n",

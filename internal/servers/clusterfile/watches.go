@@ -14,6 +14,10 @@ var (
 		doc:     "Whether a watch sends every change, or may skip to the newest change of a key.",
 		example: `"newest-change"`, otherwise: "`\"every-change\"`",
 	})
+	keyWatchRepeats = declare(workloadKeys, "watch_repeats", aFlag(), about{
+		doc:     "With `true`, a watch may send an event again, also one from before its start. A blocking query does that when it times out.",
+		example: "true",
+	})
 
 	watchKeys = new(keySet)
 

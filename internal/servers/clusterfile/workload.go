@@ -153,10 +153,11 @@ func (f *File) readWorkload(t table, model string, clients []table, operator []w
 		Keys: int(keyKeys.read(t)), Pause: keyPause.read(t), Timeout: keyOperationTimeout.read(t),
 		TTL: keyTTL.read(t), AlwaysExpires: keyAlwaysExpires.read(t),
 		Milestones: keyMilestones.read(t), IgnoredAssertions: keyIgnoredAssertions.read(t),
-		Isolation: strings.ToLower(strings.TrimSpace(keyIsolation.read(t))),
-		Positions: strings.ToLower(strings.TrimSpace(keyPositions.read(t))),
-		Watches:   strings.ToLower(strings.TrimSpace(keyWatches.read(t))),
-		Always:    always, Seldom: keySeldom.read(t), Clients: append(kinds, operator...),
+		Isolation:    strings.ToLower(strings.TrimSpace(keyIsolation.read(t))),
+		Positions:    strings.ToLower(strings.TrimSpace(keyPositions.read(t))),
+		Watches:      strings.ToLower(strings.TrimSpace(keyWatches.read(t))),
+		WatchRepeats: keyWatchRepeats.read(t),
+		Always:       always, Seldom: keySeldom.read(t), Clients: append(kinds, operator...),
 	}.Plan()
 	if wrong := new(workload.SettingError); errors.As(err, &wrong) {
 		if wrong.Client > 0 && wrong.Client <= len(clients) {

@@ -21,7 +21,11 @@ type housekeeping struct {
 	server  sim.ProcID           // of that moment
 	splitAt sim.Time             // see splitWrites
 	restTo  sim.Time             // no further fault comes before
+	burst   burstSnapshots
 }
+
+// A change of a server's files is rare if so many disk calls have come since the last one of its kind.
+const callsApart = 64
 
 // seenStep is something that a server does from time to time: a step of a snapshot, or a disk call.
 type seenStep struct {
@@ -59,6 +63,9 @@ func (n *Nemesis) SnapshotStep(server sim.ProcID, step kind.SnapshotStep) []sim.
 	h := &n.housekeeping
 	if step != kind.SnapshotSends {
 		n.aimAtStep(server, step)
+	}
+	if step == kind.SnapshotBegins || step == kind.SnapshotTaken {
+		n.aimInBurst(server, step == kind.SnapshotTaken)
 	}
 	n.cues.request, h.spared = string(step), n.spares(server)
 	return n.cue(server, cueSnapshot, n.inPeriod(string(step)), 0, func() string { return string(step) })
@@ -112,12 +119,14 @@ func (n *Nemesis) AtMoment(server sim.ProcID, m Moment) (isRare bool) {
 	if op := files.Op(m); op == files.OpWrite || op == files.OpSync || op == files.OpSynced || !n.cluster.Ready(server) {
 		return false
 	}
-	const callsApart = 64
 	seen := seenStep{server: server, call: m}
 	isRare = h.moments > h.seen[seen]+callsApart
 	h.seen[seen] = h.moments
 	if isRare && n.focus.hasRounds() && h.calls[server] == 0 && m == Moment(files.OpCreate) {
 		n.aimAtStep(server, kind.SnapshotBegins)
+	}
+	if isRare {
+		n.aimInBurst(server, m != Moment(files.OpCreate))
 	}
 	return isRare
 }
@@ -125,7 +134,11 @@ func (n *Nemesis) AtMoment(server sim.ProcID, m Moment) (isRare bool) {
 func (n *Nemesis) proposeCrash() {
 	h := &n.housekeeping
 	down := sim.Value{For: LogBelow(&h.words, int64(n.file.Timeout), 4)}
-	switch pickPermitted(n.file, &h.words, []sim.Purpose{faults.PurposeCrash, faults.PurposePower}) {
+	ways := []sim.Purpose{faults.PurposeCrash, faults.PurposePower}
+	if h.burst.crashes > 0 { // such crashes are few, and a power loss can show more
+		ways = append(ways, faults.PurposePower, faults.PurposePower)
+	}
+	switch pickPermitted(n.file, &h.words, ways) {
 	case faults.PurposeCrash:
 		n.next.crash = down
 	case faults.PurposePower:

@@ -33,6 +33,9 @@ func (n *Nemesis) BulkReached(stage workload.BulkStage) []sim.Disturbance {
 	}
 	p.planned = nil
 	switch {
+	case stage == workload.BulkWaits && n.draw.AimsInBursts: // a server that takes a snapshot may send nothing
+		return n.outlastBurst()
+	case stage == workload.BulkWaits:
 	case stage == workload.BulkNearsEnd && p.round > 0:
 		p.jump(now) // writes are under way when the timers fire
 	case stage == workload.BulkNearsEnd:
@@ -94,6 +97,9 @@ func (p *planner) endRound(now int64) {
 		at += int64(wait)
 		isLast = true
 	}
+	if p.round == 1 && len(p.servers) == 1 && p.housekeeping.burst.owesCrash() {
+		isLast = false
+	}
 	at += p.timeouts(3, 4) // a similar run may need longer for its burst
 	if p.awayBy == PurposeRepartition {
 		p.cutOffUntil(now, at)
@@ -108,9 +114,52 @@ func (p *planner) endRound(now int64) {
 	}
 }
 
-// spares reports whether no fault may aim at the snapshots of a server. These runs are few, and a restart would take the old state
-// from the server that lags, or end the only snapshot of a single one.
+// spares reports whether only aimInBurst may aim at the snapshots of a server. These runs are few, and a restart would take the old
+// state from the server that lags, or end the only snapshot of a single one.
 func (n *Nemesis) spares(server sim.ProcID) bool {
 	p := &n.planner
 	return n.focus == FocusHistory && p.round == 1 && server == p.away
+}
+
+// CallsAfterSnapshot is the number of disk calls that count as just after a snapshot.
+const CallsAfterSnapshot = 8
+
+// burstSnapshots has the snapshots of a long history. The first one ends without a crash, so that clients can see its mistakes.
+type burstSnapshots struct {
+	begun   faults.Side // the servers that have begun one
+	first   sim.ProcID  // it has ended the first one, or 0
+	firstAt uint64      // the moment of that end
+	crashes uint64      // that aimInBurst has planned
+}
+
+func (b *burstSnapshots) owesCrash() bool { return b.first != 0 && b.crashes == 0 }
+
+// aimInBurst takes the beginning or the end of a snapshot. It lets a server crash in the second one or just after it, and seldom in
+// later ones.
+func (n *Nemesis) aimInBurst(server sim.ProcID, isEnd bool) {
+	h, p := &n.housekeeping, &n.planner
+	b := &h.burst
+	if !n.draw.AimsInBursts || !p.bursts || p.round == 0 || !n.aimsAtHousekeeping() {
+		return
+	}
+	if b.first == 0 {
+		if isEnd || b.begun.Has(server) {
+			b.first, b.firstAt = server, h.moments
+		}
+		b.begun |= faults.SideOf(server)
+		return
+	}
+	endsFirst := server == b.first && h.moments < b.firstAt+callsApart
+	lags := server == p.away && p.awayBy != 0
+	if endsFirst || lags || h.calls[server] > 0 || n.cluster.Now() < h.restTo {
+		return
+	}
+	odds, calls := uint64(1)<<(2*b.crashes), int64(CallsAfterSnapshot/2)
+	if !isEnd {
+		odds, calls = 2*odds, CallsAfterSnapshot
+	}
+	if h.words.Below(odds) == 0 {
+		h.calls[server] = h.words.Between(1, calls)
+		b.crashes++
+	}
 }

@@ -54,9 +54,10 @@ type BulkConfig struct {
 // BulkStage says how far a burst is.
 type BulkStage uint8
 
-// Each burst reaches both, unless the faults end before.
+// Each burst reaches the last two, unless the faults end before.
 const (
-	BulkNearsEnd BulkStage = iota + 1
+	BulkWaits BulkStage = iota // at each write that the servers have not acknowledged
+	BulkNearsEnd
 	BulkEnds
 )
 
@@ -328,6 +329,9 @@ func (ch *bulkCheck) takeOutcome(c *bulkClient, m *message) {
 	if c.op.outcome != answered {
 		c.failures++
 		c.restsTil = ch.now().Add(retryPause * time.Duration(min(c.failures, 5)))
+	}
+	if c.op.outcome != answered && ch.Bursts() {
+		ch.config.Bulk.Reached(BulkWaits)
 	}
 	if task == readTask {
 		ch.takeRead(c, m)

@@ -24,6 +24,9 @@ func (ch *bulkCheck) addEvidence(c *evidence.Counts) {
 	case ch.line.Writes > 0:
 		need("bulk writes", "the client must be able to write and read keys like "+bulkKeyName(0), ch.made)
 	}
+	if ch.plan.model == lockModel && ch.made > 0 {
+		need("the responses to the locks of bulk writes", "", 0)
+	}
 	if ch.wasCostly || ch.wholeBursts > 0 {
 		need("a whole burst of bulk writes, which takes too much work", "set bulk_writes under [snapshots] to get them all", ch.wholeBursts)
 	}

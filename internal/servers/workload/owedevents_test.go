@@ -62,7 +62,7 @@ func TestAViolationNamesThePromiseThatDoesNotFit(t *testing.T) {
 	b.addHistory("put k0 a 1 2 p1")
 	ch, s := checkOf[*watchCheck](b.checks), &stream{Stream: watches.Stream{From: 5}, by: b.history[0]}
 	ch.addEvent(s, watches.Event{Key: "k0", Value: "a", Position: 1})
-	for harm, want := range map[watches.Harm]string{watches.Repeated: "at least once", watches.Unwanted: "older values"} {
+	for harm, want := range map[watches.Harm]string{watches.Repeated: "watch_repeats", watches.Unwanted: "watch_repeats"} {
 		v := ch.wrongEvent(watches.Problem{Harm: harm, Operation: watches.None, Witness: watches.None}, []*stream{s}, nil)
 		if !strings.Contains(v.Detail, want) {
 			t.Errorf("got %q, want %q", v.Detail, want)

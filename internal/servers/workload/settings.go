@@ -23,6 +23,8 @@ type Settings struct {
 	Positions string `toml:"positions"`
 	// Watches is what a watch sends: EveryChange or NewestChange. "" is the first.
 	Watches string `toml:"watches"`
+	// WatchRepeats lets a watch send an event again, also one from before its start.
+	WatchRepeats bool `toml:"watch_repeats"`
 	// Operations has the weight of each operation. Without it, all those of the model have the same.
 	Operations map[string]int `toml:"operations"`
 	// Unjudged has the weights of further operations, which change nothing that the model sees. With the model own, the judge
@@ -84,6 +86,7 @@ type Plan struct {
 	TTL           time.Duration // see Settings
 	alwaysExpires bool
 	watchesSkip   bool // Settings.Watches is NewestChange
+	watchesRepeat bool // Settings.WatchRepeats
 
 	model      string
 	isolation  txn.Level

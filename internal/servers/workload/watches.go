@@ -37,14 +37,15 @@ const (
 type stream struct {
 	watches.Stream
 	by         *operation
-	steps      []uint64 // of the events
-	changes    uint64   // the number of those of the workload's keys
-	value      string   // of the last of these
-	last       uint64   // their highest position
-	lastBulk   uint64   // that of the bulk writes
-	heardAt    sim.Time // of the last event of both kinds
-	message    string   // the last one
-	end        string   // the error; "" while it is open
+	steps      []uint64     // of the events
+	changes    uint64       // the number of those of the workload's keys
+	value      string       // of the last of these
+	last       uint64       // their highest position
+	lastBulk   uint64       // that of the bulk writes
+	heardAt    sim.Time     // of the last event of both kinds
+	message    string       // the last one
+	end        string       // the error; "" while it is open
+	seen       watches.Seen // only with Repeats
 	compacted  bool
 	keepsAlive bool
 
@@ -89,15 +90,19 @@ type watcher struct {
 
 // planWatches gives Watch to every run, because the clients end with it.
 func (p *Plan) planWatches(s *Settings) *SettingError {
+	const needsWatch = "is only for the operation watch of the model kv: add that operation, or remove this key"
 	switch {
 	case !slices.Contains([]string{"", EveryChange, NewestChange}, s.Watches):
 		return wrong("watches", "must be %s or %s, not %q", EveryChange, NewestChange, s.Watches)
 	case !p.has(Watch) && s.Watches != "":
-		return wrong("watches", "is only for the operation watch of the model kv: add that operation, or remove this key")
+		return wrong("watches", needsWatch)
+	case !p.has(Watch) && s.WatchRepeats:
+		return wrong("watch_repeats", needsWatch)
 	case !p.has(Watch):
 		return nil
 	}
 	p.watchesSkip = s.Watches == NewestChange
+	p.watchesRepeat = s.WatchRepeats
 	v := &p.verbs[position(p.verbs, Watch)]
 	v.always = !v.seldom
 	if p.positions != ofStore && p.positions != ofKey {
@@ -110,6 +115,9 @@ func (p *Plan) planWatches(s *Settings) *SettingError {
 func (p *Plan) watchPromises(t *evidence.Tested) {
 	if p.watchesSkip {
 		t.AddPromise(evidence.Rules{"LIN/" + WrongWatch}, "workload.watches", -1)
+	}
+	if p.watchesRepeat {
+		t.AddPromise(evidence.Rules{"LIN/" + WrongWatch}, "workload.watch_repeats", -1)
 	}
 }
 
@@ -133,7 +141,7 @@ func (ch *watchCheck) begin(o *operation) {
 	if c.kind.positions.SendsAfter { // many servers read 0 as "now"
 		in.From = max(in.From, 2)
 	}
-	s := &stream{Stream: watches.Stream{From: in.From, Skips: ch.plan.watchesSkip}, by: o}
+	s := &stream{Stream: watches.Stream{From: in.From, Skips: ch.plan.watchesSkip, Repeats: ch.plan.watchesRepeat}, by: o}
 	ch.of(c).slots[in.Slot] = s
 	ch.streams = append(ch.streams, s)
 	o.inputs.Watch = in
@@ -286,6 +294,9 @@ func (ch *watchCheck) addEvent(s *stream, e watches.Event) {
 	const mostOfOperation = 64 // a stream with more changes has a wrong one already
 	most := mostOfOperation * len(ch.history)
 	switch {
+	case s.Repeats && e.Kind != watches.Progress && !s.seen.Add(e): // a long stream can have any number of them
+		return
+	case s.Repeats && e.Kind == watches.Change && e.Position < min(s.From, s.last) && len(s.Events) <= most:
 	case e.Kind == watches.Change && s.changes <= uint64(most):
 		s.changes++
 		s.value, s.last, s.heardAt = e.Value, max(s.last, e.Position), ch.now()

@@ -233,7 +233,6 @@ func (w *Workload) Conclude(o *world.Outcome) {
 	o.Broken = o.Judgement.Contradiction
 	o.Violations = w.inOrder(o.Violations, o.Judgement.Violations)
 	o.InOrder = true
-	w.adviseOnLimits(o.Violations)
 	o.Counts.Operations, o.Unanswered, o.CutOff = w.counts.operations, w.unanswered(), cmp.Or(w.cutOff, w.unchecked, w.Replicas.withoutInspections())
 	o.Own = slices.Concat(o.Own, w.plan.counters(&w.counts), checkOf[*assertionCheck](w.checks).assertionCounters())
 }

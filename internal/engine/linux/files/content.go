@@ -38,7 +38,7 @@ func partly(count int, err error) (int, linux.Errno) {
 	return 0, errnoOf(err)
 }
 
-// Write implements linux.Description. See also AfterWrite.
+// Write implements linux.Description. See also SyncWritten.
 func (f *File) Write(p []byte) (int, linux.Errno) {
 	count, errno := f.WriteAt(p, f.offset)
 	if f.offset += int64(count); count > 0 && f.flags&linux.O_APPEND != 0 {
@@ -68,6 +68,7 @@ func (f *File) WriteAt(p []byte, off int64) (int, linux.Errno) {
 	}
 	f.inode.writeBack()
 	count, errno := f.fs.write(f.inode, p[:min(int64(len(p)), maxSize-off)], off)
+	f.wrote = disk.Span{From: off, To: off + int64(count)}
 	return count, f.inode.notifyOfWrite(f.slot, errno)
 }
 

@@ -8,8 +8,8 @@
 //
 // # In both models
 //
-//   - A completed fsync or fdatasync keeps the bytes and the size of its file. So does a write with O_SYNC or
-//     O_DSYNC, and msync for the pages of its range. sync keeps everything. [1, 2]
+//   - A completed fsync or fdatasync keeps the bytes and the size of its file. A write with O_SYNC or O_DSYNC,
+//     and msync, keep the size and only the pages of their own range. sync and syncfs keep everything. [1, 2]
 //   - Of the other writes, any sectors may survive, in any order, with the old or the new size. [4]
 //   - The kernel may write a page or a size at any time (disk.EarlyPages, disk.EarlySize). So each can survive as
 //     it was at some time since the last sync. A size can also end with a page, or with a range of fallocate. A

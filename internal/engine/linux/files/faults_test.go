@@ -2,6 +2,7 @@ package files
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -37,6 +38,26 @@ func TestALaterWriteSavesItsPageAfterAFailedSync(t *testing.T) {
 	m.must(m.fsync(f, false))
 	m.disk.PowerLoss()
 	equal(t, m.tree()[len("f=")+4094:], "\x00\x00cde")
+}
+
+func TestSyncfsReportsAFailureOnce(t *testing.T) {
+	m := newMachine(t, Ext4, fault(disk.SyncFails, 0, sim.Value{N: 1}))
+	m.do("put f old; write f new")
+	m.want(m.wait(m.SyncAndReport), linux.EIO)
+	m.must(m.wait(m.SyncAndReport))
+}
+
+func TestASynchronousWriteKeepsOnlyItsPages(t *testing.T) {
+	m := newMachine(t, Ext4)
+	m.do("put f " + strings.Repeat(".", 3*BlockSize))
+	f := m.create("f")
+	for page := range int64(3) {
+		m.writeAt(f, "a", page*BlockSize)
+	}
+	m.writeAt(f, "b", 2*BlockSize-1)
+	m.must(m.wait(func(done func(linux.Errno)) linux.Errno { return f.SyncWritten(true, done) }))
+	m.disk.PowerLoss()
+	equal(t, strings.ReplaceAll(m.tree(), ".", ""), "f=ab")
 }
 
 func TestTheNextSyncReportsAFailureThatNobodyWaitedFor(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/sim/disk"
 )
 
 // File is an open description of a file or a directory.
@@ -17,7 +18,8 @@ type File struct {
 	offset int64
 	listed string // the last name that ReadDir gave, or "" after a seek
 	closed bool
-	users  int // the descriptors as one, and each mapping
+	wrote  disk.Span // by the last write
+	users  int       // the descriptors as one, and each mapping
 }
 
 var _ linux.Description = (*File)(nil)

@@ -54,13 +54,14 @@ type Config struct {
 // FS is the file system of one machine, for one run. It outlives processes. Calls with a path take the
 // directory that a relative path begins in; nil stands for the root.
 type FS struct {
-	forgets bool // see SyncForTheLastTime
-	config  Config
-	root    *inode
-	inodes  []*inode // all that are not freed, by number
-	last    uint64   // number of the newest inode
-	umask   uint32
-	given   []given
+	forgets    bool        // see SyncForTheLastTime
+	unreported linux.Errno // see SyncAndReport
+	config     Config
+	root       *inode
+	inodes     []*inode // all that are not freed, by number
+	last       uint64   // number of the newest inode
+	umask      uint32
+	given      []given
 
 	journal []change // of names, not yet durable
 	changes uint64   // number of the newest change

@@ -183,6 +183,7 @@ func (fs keeper) PowerLost(kept []bool) {
 		fs.forget(&fs.journal[i])
 	}
 	fs.journal, fs.syncs, fs.forgets = nil, nil, false
+	fs.unreported = 0
 	for _, n := range fs.inodes {
 		n.writeBack()
 		n.names, n.links, n.dirty, n.failed = nil, 0, false, 0

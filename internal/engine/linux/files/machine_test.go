@@ -127,7 +127,9 @@ func (m *machine) do(script string) {
 		case "write", "append", "rewrite", "osync", "odsync":
 			f := m.open(w[1], linux.O_WRONLY|linux.O_CREAT|flags[w[0]])
 			m.writeAt(f, strings.Join(w[2:], ""), 0)
-			m.must(m.wait(f.AfterWrite))
+			if f.Synchronous() {
+				m.must(m.wait(func(done func(linux.Errno)) linux.Errno { return f.SyncWritten(w[0] == "odsync", done) }))
+			}
 			f.Close()
 		case "sync", "datasync":
 			f := m.open(w[1], linux.O_RDONLY)

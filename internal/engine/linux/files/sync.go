@@ -32,15 +32,25 @@ func (f *File) Sync(dataOnly bool, done func(linux.Errno)) linux.Errno {
 // Synchronous reports whether the file was opened with O_SYNC or O_DSYNC.
 func (f *File) Synchronous() bool { return f.flags&linux.O_DSYNC != 0 }
 
-// AfterWrite ends a write of at least one byte. If the file is Synchronous it is Sync, and otherwise returns 0.
-func (f *File) AfterWrite(done func(linux.Errno)) linux.Errno {
-	if !f.Synchronous() {
-		return 0
-	}
-	return f.Sync(f.flags&linux.O_SYNC != linux.O_SYNC, done)
+// SyncWritten is Sync for the size, and for the pages of the last write. That is all that Linux does for a synchronous write.
+func (f *File) SyncWritten(dataOnly bool, done func(linux.Errno)) linux.Errno {
+	pages := disk.Span{From: f.wrote.From / BlockSize * BlockSize, To: (f.wrote.To + BlockSize - 1) / BlockSize * BlockSize}
+	return f.fs.sync(f.inode, dataOnly, done, pages)
 }
 
-// Sync is sync(2) and syncfs(2): it syncs all files and names, and returns Later.
+// SyncAndReport is syncfs(2). Unlike Sync, it reports if a sync of any file has failed while no call waited for that.
+func (fs *FS) SyncAndReport(done func(linux.Errno)) linux.Errno {
+	return fs.Sync(func(errno linux.Errno) {
+		if errno == 0 && fs.unreported != 0 {
+			errno = fs.unreported
+			fs.syncErrors++
+		}
+		fs.unreported = 0
+		done(errno)
+	})
+}
+
+// Sync is sync(2): it syncs all files and names, and returns Later.
 func (fs *FS) Sync(done func(linux.Errno)) linux.Errno {
 	if !fs.survives(OpSync) {
 		return linux.EIO
@@ -110,6 +120,7 @@ func (fs *FS) Completed(payload uint32) {
 	if n := s.file; n != nil {
 		if errno, n.failed = cmp.Or(n.failed, errno), 0; s.done == nil {
 			n.failed = errno
+			fs.unreported = cmp.Or(fs.unreported, errnoOf(c.Err))
 		}
 	}
 	if s.done != nil && fs.survives(OpSynced) {

@@ -148,6 +148,58 @@ static void syncDirectWrite(int waits) {
 static void aioSyncsEarly(void) { syncDirectWrite(0); }
 static void aioSyncsAfterEvent(void) { syncDirectWrite(1); }
 
+// transferFlags uses the flags of AIO's requests with preadv2 and pwritev2.
+static void transferFlags(void) {
+	file = open("file", O_RDWR | O_CREAT, 0600);
+	struct iovec text[] = {{"ab", 2}, {"c", 1}}, room = {content, sizeof content - 1};
+	SHOW(pwritev2(file, text, 2, -1, 0));
+	SHOW(pwritev2(file, text, 2, 1, RWF_DSYNC));
+	SHOW(pwritev2(file, text, 1, 0, RWF_APPEND | RWF_SYNC));
+	SHOW(lseek(file, 0, SEEK_CUR));
+	SHOW(preadv2(file, &room, 1, -1, 0));
+	puts(content);
+	SHOW(pwritev2(file, text, 2, -1, RWF_APPEND));
+	SHOW(lseek(file, 0, SEEK_CUR));
+	SHOW(fcntl(file, F_GETFL) & (O_APPEND | O_SYNC));
+	SHOW(preadv2(file, &room, 1, 0, 0));
+	puts(content);
+	SHOW(pwritev2(file, text, 2, -2, 0));
+	SHOW(preadv2(file, &room, 1, -2, 0));
+	SHOW(pwritev2(file, text, 2, 0, 1 << 20));
+	int ends[2];
+	pipe(ends);
+	SHOW(pwritev2(ends[1], text, 2, -1, RWF_DSYNC));
+	SHOW(pwritev2(ends[1], text, 2, 0, 0));
+	SHOW(preadv2(ends[0], &room, 1, -1, 0));
+	SHOW(syncfs(ends[0]));
+}
+
+// Each of these writes one page without a sync, and then another one with a sync.
+static void writeTwoPages(int flags) {
+	begin();
+	pwrite(file, "a", 1, 0);
+	file = open("file", O_WRONLY | flags);
+}
+
+static void syncsByOpen(void) { writeTwoPages(O_DSYNC), pwrite(file, "b", 1, 4096); }
+static void syncsByFlag(void) { writeTwoPages(0), pwritev2(file, &(struct iovec){"b", 1}, 1, 4096, RWF_DSYNC); }
+static void syncsByAIO(void) { writeTwoPages(0), finish(WRITE("b", .aio_offset = 4096, .aio_rw_flags = RWF_SYNC)); }
+
+extern char **environ;
+
+// strings prints whether each string of the environment follows the one before, and the first one the last argument.
+static void strings(const char *lastArgument) {
+	const char *end = lastArgument + strlen(lastArgument) + 1;
+	int gaps = 0;
+	for (char **s = environ; *s; s++) {
+		gaps += *s != end;
+		end = *s + strlen(*s) + 1;
+	}
+	SHOW(gaps);
+}
+
 void runAIO(const char *name) {
+	if (!strcmp(name, "strings")) strings(name);
+	PART(transferFlags) PART(syncsByOpen) PART(syncsByFlag) PART(syncsByAIO)
 	PART(aioTransfers) PART(aioRefusals) PART(aioWaits) PART(aioPoll) PART(aioBatch) PART(aioSyncsEarly) PART(aioSyncsAfterEvent)
 }

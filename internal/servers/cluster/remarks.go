@@ -1,0 +1,111 @@
+package cluster
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/servers/nemesis"
+	runs "raftsim/scenarios/world"
+	"raftsim/sim"
+)
+
+// One of these ends the text of a violation that the disk model posix may have caused. The run with ext4 can
+// take another course, so a mistake that it does not show may well show on ext4 in another case.
+const (
+	needsPOSIX  = ` (this case needs the disk model posix: with ext4 it does not break this rule. Other cases may: to find out, run a campaign with model = "ext4" under [disk] in cluster.toml)`
+	otherOnExt4 = ` (this case needs the disk model posix for this finding: with ext4 it gives another one, %q)`
+	alsoOnExt4  = ` (this case does not need the disk model posix: with ext4 it breaks this rule, too)`
+)
+
+// These end the text of a violation that raftsim's own additions to the workload may have caused.
+const (
+	needsBulk = ` (this case does not break this rule without its bulk writes. If the server limits its keys or its log on purpose, set bulk_writes = 0 under [snapshots])`
+	needsJump = ` (this case does not break this rule without its time jumps. If values or logins expire within %v on purpose, lower time_jump under [snapshots])`
+)
+
+// addRemarks makes a failing run again on ext4, without bulk writes, and without time jumps, and adds the results to each violation.
+// The models differ only in a power loss and on a full disk. The search for a smaller case sets Until, and does not read the text.
+func (w *world) addRemarks(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) error {
+	if len(o.Violations) == 0 || c.Until != "" || c.NoRemarks || w.overLimit {
+		return nil
+	}
+	c.Tracer, c.Events, c.Narrator, c.Subjects, c.Record = nil, nil, nil, nil, false
+	c.EarlyEnd = false // another violation could end that run
+	c.NoRemarks = true
+	hasPOSIX := w.model != files.Ext4 || w.laterPOSIX
+	for _, e := range []struct {
+		applies bool
+		differs difference
+		remark  func(found checker.Violation, others []checker.Violation, decided bool) string
+	}{
+		{hasPOSIX && o.Counts.PowerLosses+o.Counts.Disk.NoSpace > 0, difference{onlyExt4: true}, noteOnModel},
+		{w.workload.Bulk.Works(), difference{leftOut: nemesis.PurposeBulk}, noteIfGone(needsBulk)},
+		{w.bulk.jumps > 0, difference{leftOut: nemesis.PurposeTimeJump}, noteIfGone(fmt.Sprintf(needsJump, w.bulk.skipped))},
+	} {
+		if !e.applies || c.BeginRemarkRun != nil && !c.BeginRemarkRun() {
+			continue
+		}
+		other, err := w.changed(e.differs).Run(v, c)
+		if err != nil {
+			return err
+		}
+		decided := other.Unfinished == nil && other.Judgement.Inconclusive == 0
+		for i := range o.Violations {
+			found := &o.Violations[i]
+			remark := e.remark(*found, other.Violations, decided)
+			found.Parts.OnCase += remark
+			found.Detail += remark
+		}
+	}
+	return nil
+}
+
+// difference is what a further run does differently.
+type difference struct {
+	onlyExt4 bool
+	leftOut  sim.Purpose // its lines have no effect
+}
+
+// changed returns the world for a further run.
+func (w *world) changed(d difference) *world {
+	if w.further == nil {
+		w.further = &world{system: w.system, file: w.file, worker: w.worker}
+	}
+	w.further.difference, w.further.model = d, w.model
+	if d.onlyExt4 {
+		w.further.model = files.Ext4
+	}
+	return w.further
+}
+
+// noteIfGone returns a function like noteOnModel. That gives the remark if the further run does not break the rule.
+func noteIfGone(remark string) func(checker.Violation, []checker.Violation, bool) string {
+	return func(found checker.Violation, others []checker.Violation, decided bool) string {
+		if decided && !slices.ContainsFunc(others, func(v checker.Violation) bool { return v.Signature() == found.Signature() }) {
+			return remark
+		}
+		return ""
+	}
+}
+
+// noteOnModel returns the end of the text of a violation. decided says whether the run on ext4 has a verdict.
+func noteOnModel(found checker.Violation, onExt4 []checker.Violation, decided bool) string {
+	sameRule := slices.IndexFunc(onExt4, func(v checker.Violation) bool { return v.Signature() == found.Signature() })
+	switch {
+	case slices.ContainsFunc(onExt4, func(v checker.Violation) bool { return v.Identity() == found.Identity() }):
+		return alsoOnExt4
+	case sameRule >= 0:
+		return fmt.Sprintf(otherOnExt4, onExt4[sameRule].Identity())
+	case decided:
+		return needsPOSIX
+	}
+	return ""
+}
+
+// Words implements scenarios.Wording.
+func (w *world) Words(d sim.Disturbance) string {
+	return cmp.Or(w.nemesis.Words(d), w.workload.Words(d))
+}

@@ -1,0 +1,76 @@
+package cluster
+
+// This file counts the crashes that meet a snapshot. A server has begun one if its Raft library says so, if snapshot code opens a
+// file for writing, or if it has no such library and makes a rare change of its files in a burst.
+
+import (
+	"slices"
+
+	"raftsim/faults"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/kind"
+	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/nemesis"
+	"raftsim/scenarios/stage"
+)
+
+// nearSnapshot says whether a crash of a process would meet a snapshot.
+type nearSnapshot struct {
+	isWriting bool // by the reports of its library
+	calls     int  // of the disk that are still to come just after the last sign of a snapshot
+}
+
+func (n *node) seeSnapshot() {
+	n.life.snapshot.calls = nemesis.CallsAfterSnapshot
+	n.world.counts.hadSnapshot = n.world.counts.hadSnapshot || !n.world.faultsEnded
+}
+
+func (n *node) seeSnapshotStep(step kind.SnapshotStep) {
+	if step == kind.SnapshotBegins || step == kind.SnapshotTaken {
+		n.life.snapshot.isWriting = step == kind.SnapshotBegins
+		n.seeSnapshot()
+	}
+}
+
+// seeSnapshotCode takes the callers of an open for writing. Most servers also open their snapshots at the start.
+func (n *node) seeSnapshotCode(calls *native.Stack) {
+	if n.up() && n.life.ready && slices.ContainsFunc(calls.Functions(), clusterfile.IsSnapshotCode) {
+		n.seeSnapshot()
+	}
+}
+
+// seeDiskCall follows nemesis.AtMoment.
+func (n *node) seeDiskCall(isRare bool) {
+	s := &n.life.snapshot
+	if isRare && (s.calls > 0 || n.world.workload.Bulk.Bursts() && !reportsSnapshots(n.world.programs.librariesOf(n.role))) {
+		n.seeSnapshot()
+	} else if s.calls > 0 {
+		s.calls--
+	}
+}
+
+// countSnapshotCrash comes before the end of a process.
+func (n *node) countSnapshotCrash() {
+	w, s := n.world, n.life.snapshot
+	if _, cause := hardestCrash(w.file); n.Death == cause && (s.isWriting || s.calls > 0) {
+		w.counts.snapshotCrashes++
+	}
+}
+
+// hardestCrash returns "" if the file permits no crash.
+func hardestCrash(f *clusterfile.File) (name string, cause stage.DeathCause) {
+	switch {
+	case nemesis.Permits(f, faults.PurposePower):
+		return "power loss", stage.PowerLost
+	case nemesis.Permits(f, faults.PurposeCrash):
+		return "kill", stage.Crashed
+	}
+	return "", stage.Alive
+}
+
+func (w *world) addSnapshotCrashes(c *evidence.Counts) {
+	if name, _ := hardestCrash(w.file); name != "" && w.counts.hadSnapshot && c.WithFaults > 0 {
+		c.Snapshots.Crashes.Add(name, w.counts.snapshotCrashes)
+	}
+}
