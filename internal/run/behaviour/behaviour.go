@@ -86,7 +86,7 @@ type Behaviour struct {
 	WritePointsInC bool // so is a write through the C library
 	Yields         bool // goroutines of Go tests yield at the first passages of each place
 	Snapshots      bool // seeds have bulk writes and time jumps, and aim at snapshots and at forwarded requests
-	AimsInBursts   bool // in a long history, the faults outlast a slow snapshot, and a crash aims at the second snapshot
+	AimsInBursts   bool // in a long history, the faults outlast a slow snapshot, and a single server crashes at its second snapshot
 }
 
 // Of returns the behaviour of a case.

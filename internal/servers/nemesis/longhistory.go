@@ -34,7 +34,7 @@ func (n *Nemesis) BulkReached(stage workload.BulkStage) []sim.Disturbance {
 	p.planned = nil
 	switch {
 	case stage == workload.BulkWaits && n.draw.AimsInBursts: // a server that takes a snapshot may send nothing
-		return n.outlastBurst()
+		n.prolong(now + n.burstMargin())
 	case stage == workload.BulkWaits:
 	case stage == workload.BulkNearsEnd && p.round > 0:
 		p.jump(now) // writes are under way when the timers fire
@@ -60,13 +60,16 @@ func (n *Nemesis) outlastBurst() []sim.Disturbance {
 		return nil
 	}
 	p.planned = nil
-	margin := 3 * max(timeout, int64(n.file.Plan.Timeout))
+	margin := n.burstMargin()
 	if p.awayBy == PurposeRepartition && now > p.awayTil-margin {
 		p.cutOffUntil(now, now+margin+max(10*timeout, (now-p.leftAt)/2))
 	}
 	n.prolong(now + margin)
 	return p.planned
 }
+
+// burstMargin returns for how long a sign of a burst keeps the window open.
+func (n *Nemesis) burstMargin() int64 { return 3 * int64(max(n.file.Timeout, n.file.Plan.Timeout)) }
 
 func (p *planner) cutOffUntil(now, until int64) {
 	p.awayTil = until
@@ -97,7 +100,7 @@ func (p *planner) endRound(now int64) {
 		at += int64(wait)
 		isLast = true
 	}
-	if p.round == 1 && len(p.servers) == 1 && p.housekeeping.burst.owesCrash() {
+	if p.round == 1 && p.housekeeping.burst.owesCrash() {
 		isLast = false
 	}
 	at += p.timeouts(3, 4) // a similar run may need longer for its burst
@@ -124,34 +127,33 @@ func (n *Nemesis) spares(server sim.ProcID) bool {
 // CallsAfterSnapshot is the number of disk calls that count as just after a snapshot.
 const CallsAfterSnapshot = 8
 
-// burstSnapshots has the snapshots of a long history. The first one ends without a crash, so that clients can see its mistakes.
+// burstSnapshots has the snapshots of a single server in a long history. The first one ends without a crash, so that clients can see
+// its mistakes.
 type burstSnapshots struct {
-	begun   faults.Side // the servers that have begun one
-	first   sim.ProcID  // it has ended the first one, or 0
-	firstAt uint64      // the moment of that end
-	crashes uint64      // that aimInBurst has planned
+	hasBegun bool
+	firstEnd uint64 // the moment at which the first one has ended, or 0
+	crashes  uint64 // that aimInBurst has planned
 }
 
-func (b *burstSnapshots) owesCrash() bool { return b.first != 0 && b.crashes == 0 }
+func (b *burstSnapshots) owesCrash() bool { return b.firstEnd != 0 && b.crashes == 0 }
 
-// aimInBurst takes the beginning or the end of a snapshot. It lets a server crash in the second one or just after it, and seldom in
-// later ones.
+// aimInBurst takes the beginning or the end of a snapshot. It lets a single server crash in its second one or just after it, and seldom
+// in later ones. In a cluster, aimAtStep has the servers that are not away.
 func (n *Nemesis) aimInBurst(server sim.ProcID, isEnd bool) {
 	h, p := &n.housekeeping, &n.planner
-	b := &h.burst
-	if !n.draw.AimsInBursts || !p.bursts || p.round == 0 || !n.aimsAtHousekeeping() {
+	b, isInRound := &h.burst, p.bursts && p.round > 0
+	aims := n.draw.AimsInBursts && len(n.servers) == 1 && n.aimsAtHousekeeping()
+	if !aims || !isInRound {
 		return
 	}
-	if b.first == 0 {
-		if isEnd || b.begun.Has(server) {
-			b.first, b.firstAt = server, h.moments
+	if b.firstEnd == 0 {
+		if isEnd || b.hasBegun {
+			b.firstEnd = h.moments
 		}
-		b.begun |= faults.SideOf(server)
+		b.hasBegun = true
 		return
 	}
-	endsFirst := server == b.first && h.moments < b.firstAt+callsApart
-	lags := server == p.away && p.awayBy != 0
-	if endsFirst || lags || h.calls[server] > 0 || n.cluster.Now() < h.restTo {
+	if h.moments < b.firstEnd+callsApart || h.calls[server] > 0 || n.cluster.Now() < h.restTo {
 		return
 	}
 	odds, calls := uint64(1)<<(2*b.crashes), int64(CallsAfterSnapshot/2)
