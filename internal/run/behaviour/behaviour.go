@@ -59,7 +59,6 @@ type Behaviour struct {
 	KnowsPackages    bool // the build says which packages are not of the standard library; older cases guess that from their paths
 	SnapshotHooks    bool // the known Raft libraries report their snapshots
 	ExactSyncs       bool // see native.Config
-	CopiesStrings    bool // see native.Config
 	KnowsUnlisted    bool // a vendored package counts even if vendor/modules.txt lacks it
 
 	// The course of a run.
@@ -126,7 +125,6 @@ func Of(k Keys) Behaviour {
 		CleanLines:       k.Version >= 2,
 		Rereads:          k.Version >= 2,
 		ExactSyncs:       k.Version >= 5,
-		CopiesStrings:    k.Version >= 5,
 		KnowsUnlisted:    k.Version >= 5,
 		ReadErrorsEnd:    k.Version >= 5,
 		AimsInBursts:     k.Version >= 5,

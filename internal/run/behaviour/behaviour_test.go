@@ -36,7 +36,7 @@ func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
 	version4 := version3
 	version4.Version, version4.DirectWritesWait, version4.LastDelete = 4, true, true
 	version5 := version4
-	version5.Version, version5.ExactSyncs, version5.CopiesStrings = 5, true, true
+	version5.Version, version5.ExactSyncs = 5, true
 	version5.KnowsUnlisted, version5.ReadErrorsEnd, version5.AimsInBursts = true, true, true
 	for _, c := range []struct {
 		keys Keys
