@@ -1,8 +1,8 @@
 # The finite checks that take too long for .ci/run. Each is in one of two lists. .ci/prerelease makes the first on the commit itself.
 # The night makes the second in pieces of about 20 minutes: a whole stage, or each NAME/PART that the function parts_NAME prints.
 
-commit_checks=(pages hashicorp findings race 32bit wasm cross release gotools cifiles)
-night_checks=(test command manual promises grid kill ext4 arm64 servers packages scripts fixes bench slurm gitlab kubernetes)
+commit_checks=(pages hashicorp findings wasm cross release gotools cifiles)
+night_checks=(test command manual promises grid kill ext4 race 32bit arm64 servers packages scripts fixes bench slurm gitlab kubernetes)
 test_limit=2h # of each package
 seeds=${RAFTSIM_DIGEST_SEEDS:-1000}
 
