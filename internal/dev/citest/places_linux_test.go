@@ -23,7 +23,9 @@ const root = "../../.."
 // places has each stage of .ci/prerelease at commit a7cda2a8, and the stages that make its checks now.
 var places = map[string]struct{ commit, night string }{
 	"run": {commit: "run"}, "cross": {commit: "cross"}, "release": {commit: "release"}, "findings": {commit: "findings"},
-	"32bit": {commit: "32bit"}, "wasm": {commit: "wasm"}, "race": {commit: "race"}, "gotools": {commit: "gotools"}, "cifiles": {commit: "cifiles"},
+	"wasm": {commit: "wasm"}, "gotools": {commit: "gotools"}, "cifiles": {commit: "cifiles"},
+	"32bit":    {commit: "short-32bit", night: "32bit"},
+	"race":     {commit: "short-race", night: "race"},
 	"full":     {commit: "run pages hashicorp", night: "manual"},
 	"command":  {commit: "run", night: "command"},
 	"manual":   {commit: "run pages", night: "manual"},
