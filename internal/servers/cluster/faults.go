@@ -45,7 +45,10 @@ func (w *world) Disturb(d sim.Disturbance) {
 }
 
 func (w *world) strike(d sim.Disturbance) {
-	if p := d.Key.Purpose(); p == w.leftOut || p == nemesis.PurposeTermAt && !w.MayStop(d.Key.Subject().A) {
+	switch p := d.Key.Purpose(); {
+	case p == w.leftOut && p == nemesis.PurposeBulk: // the nemesis waits for the end of a burst
+		w.workload.Bulk.GiveUp("this run tests the case without them")
+	case p == w.leftOut, p == nemesis.PurposeTermAt && !w.MayStop(d.Key.Subject().A):
 		return
 	}
 	w.disturbed[d.Key.Purpose()]++
