@@ -449,7 +449,8 @@ func (p *Process) syncFileSystem(c *call, o *open) int64 {
 	case o.file == nil:
 		return 0
 	}
-	if p.storeAll(); p.state == ended {
+	p.storeAll()
+	if p.state == ended {
 		return 0
 	}
 	return p.await(c, 0, p.config.Files.SyncAndReport)
