@@ -20,8 +20,12 @@ type readError struct {
 }
 
 // FailReads makes all reads fail until a time. Bytes that wait for a sync come from memory, so they
-// can still be read.
+// can still be read. The time 0 ends all read errors, also those of FailReadsAt.
 func (d *Disk) FailReads(until sim.Time) {
+	if until == 0 {
+		d.readErrors = d.readErrors[:0]
+		return
+	}
 	d.addReadError(readError{until: until, to: endOfFile})
 }
 
@@ -36,9 +40,6 @@ func (d *Disk) FailReadsAt(file uint32, thousandth int64, until sim.Time) bool {
 	d.addReadError(readError{until: until, node: n, from: from, to: from + d.sector})
 	return true
 }
-
-// EndReadErrors ends the errors of FailReads and FailReadsAt before their time.
-func (d *Disk) EndReadErrors() { d.readErrors = d.readErrors[:0] }
 
 func (d *Disk) addReadError(e readError) {
 	left := slices.DeleteFunc(d.readErrors, func(old readError) bool { return old.until <= d.kernel.Now() })

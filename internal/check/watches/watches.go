@@ -168,12 +168,13 @@ func (c *check) orderedEvents(stream int) (kept []Event) {
 		isNew := seen.Add(e)
 		isInDoubt := c.doubts.Touch(e.Position, e.Position)
 		isOld := s.Repeats && e.Kind != Progress && e.Position < s.From
+		isUnplacedChange := (isInDoubt || isOld) && e.Kind == Change // only its key and its value can be checked
 		e.index = at
 		switch {
-		case (isInDoubt || isOld) && e.Kind == Change && !s.covers(e.Key):
+		case isUnplacedChange && !s.covers(e.Key):
 			c.add(problem(Unwanted, stream, at))
 		case isOld && e.Value == "": // a key that never had a value looks the same
-		case (isInDoubt || isOld) && e.Kind == Change && !slices.ContainsFunc(c.operations, e.canComeFrom):
+		case isUnplacedChange && !slices.ContainsFunc(c.operations, e.canComeFrom):
 			c.add(problem(Invented, stream, at))
 		case isOld, isInDoubt && e.Value == "":
 		case e.Kind == Progress:

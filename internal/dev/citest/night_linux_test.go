@@ -63,7 +63,7 @@ func TestNightsKeepTheirResultsAcrossCommits(t *testing.T) {
 		},
 		{name: "a file from Windows", script: `sed -i -e '1d' -e '2s/^/\xef\xbb\xbf/' -e 's/$/\r/' "$RAFTSIM_NIGHT/results.txt"; .ci/nightly --status`, code: 1, shows: "--time 1s one/b"},
 		{name: "a failure stops a release", script: "rm b" + save + release, code: 1, shows: `FAILED on \w+: one/b\s+its log: .*\s+to repeat it: +RAPID_SEED=\d+`},
-		{name: "a skip is no pass", script: "echo 'skip it because' >b" + save + night + " one/b", ran: "b", code: 1, shows: "SKIPPED it"},
+		{name: "a piece that skips a check does not pass", script: "echo 'skip it because' >b" + save + night + " one/b", ran: "b", code: 1, shows: "SKIPPED it"},
 		{name: "changes without a commit are not tested", script: "rm b; " + night + " one/b", ran: "b", code: 1},
 		{name: "the failed piece comes first", script: "true" + save + ages + `sed -i s/2001-/2009-/ "$RAFTSIM_NIGHT/results.txt"; ` + night, ran: "b a c"},
 		{name: "a broken commit does not end a night", script: ages + `echo "(cd '$PWD' && echo 'if' >>.ci/checks.sh && git add . && ` + commit + `)" >b` + save + night, ran: "b c a"},

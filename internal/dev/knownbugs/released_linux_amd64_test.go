@@ -10,13 +10,13 @@ import (
 	"raftsim/scenarios/campaign"
 )
 
-// Released commits have written these cases for the correct small server. Most have random faults, so they also keep the search.
+// Earlier commits have written these cases for the correct small server. Most have random faults, so they also keep the search.
 // A failure means that users' files get other runs: give the change a field in package behaviour, and do not renew the files.
 func TestReleasedCasesKeepTheirSteps(t *testing.T) {
 	enterRoot(t)
 	server := must(buildSubject(t.Context(), must(allSuites()[0].load(t.Context()))))
 	var names []string
-	for _, commit := range []string{"57fe1b96", "a7cda2a8"} {
+	for _, commit := range []string{"57fe1b96", "a7cda2a8", "a2c235d3"} {
 		cases := must(filepath.Glob(filepath.Join(benchData, commit, "*.seed")))
 		if len(cases) == 0 {
 			t.Fatalf("the cases of %s are missing", commit)

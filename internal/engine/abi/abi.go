@@ -149,4 +149,6 @@ type SimHeader struct {
 	Phase int64 // the host writes it before the start: the clock shows so many nanoseconds after each full microsecond
 
 	Recovered bool // a server sets it when it recovers a panic, and the host clears it
+
+	CopiesStrings bool // the host writes it before the start: C code gets a copy of Strings on its stack
 }

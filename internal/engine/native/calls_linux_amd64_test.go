@@ -26,7 +26,7 @@ func TestCallsOfCAreThoseOfLinux(t *testing.T) {
 	}
 	const common = "transfers timeouts hangups interruptions masks timers frames machine locks addresses ends aioTransfers aioRefusals aioWaits transferFlags"
 	t.Run("binary", func(t *testing.T) {
-		compareCalls(t, program, build.Source{Binary: program}, common+" process last")
+		compareCalls(t, program, build.Source{Binary: program}, common+" process last strings")
 	})
 	t.Run("cgo", func(t *testing.T) { compareCalls(t, program, build.Source{Dir: "testdata/calls", Cgo: true}, common) })
 	t.Run("faults of AIO", func(t *testing.T) { checkFaultsOfAIO(t, mustBuild(t, build.Source{Binary: program})) })

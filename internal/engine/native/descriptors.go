@@ -298,7 +298,8 @@ func (p *Process) writeAt(c *call, o *open) int64 {
 // written makes a write wait if it has to: for room, or for the disk.
 func (p *Process) written(c *call, o *open, n int64) int64 {
 	p.noteWritten(c, o, c.in[0])
-	if o.file != nil && n > 0 && o.flags&linux.O_DSYNC != 0 && p.state != ended {
+	isSynchronous := o.file != nil && o.flags&linux.O_DSYNC != 0
+	if isSynchronous && n > 0 && p.state != ended {
 		return p.await(c, n, func(done func(linux.Errno)) linux.Errno { return p.syncWritten(o.file, o.flags, done) })
 	}
 	o.full = o.full || n < int64(len(c.in[0])) || n < 0

@@ -53,6 +53,8 @@ type Config struct {
 	DirectWritesWait bool
 	// ExactSyncs lets a synchronous write and syncfs cover only what Linux covers, and gives the kernel preadv2 and pwritev2.
 	ExactSyncs bool
+	// CopiesStrings lays the arguments and the environment of C code side by side on its first stack, as Linux does.
+	CopiesStrings bool
 	// Observer may be nil. It needs a Scheduler.
 	Observer Observer
 	// HidesKernel is called when the process asks for routes, or uses a file of /proc or /sys that is not a basic one. With

@@ -141,6 +141,7 @@ func (p *Process) describe() error {
 		h.CallCost, h.SwitchCost = testCallCost, testSwitchCost
 	}
 	h.Advice, h.PID, h.Phase = advice, p.pid(), int64(c.Phase)
+	h.CopiesStrings = c.CopiesStrings
 	if c.Shuffle {
 		h.Shuffle = 1
 	}

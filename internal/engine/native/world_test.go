@@ -75,7 +75,7 @@ func (w *world) add(id sim.ProcID, seed uint64) *machine {
 	m.disk = disk.New(k, id, disk.Options{EventKind: stage.EventSync, SyncLatency: time.Millisecond})
 	m.config = Config{
 		Dir: "/data", Hostname: fmt.Sprint("n", id), Env: []string{"A=b"}, Seed: seed, Shuffle: true, AIO: true, DirectWritesWait: true,
-		ExactSyncs: true, Digest: k.Digest(),
+		ExactSyncs: true, CopiesStrings: true, Digest: k.Digest(),
 		Clock:  func() (int64, int64) { return int64(k.Now()), int64(k.Now().Add(m.step)) + 1_798_761_600e9 },
 		Output: func(b []byte) { m.output.Write(b) },
 		Files: files.New(files.Config{

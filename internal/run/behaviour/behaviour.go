@@ -13,7 +13,7 @@ import (
 )
 
 // Newest is the version of new cases.
-const Newest = 5
+const Newest = 6
 
 // NewestSearch is the last version that has changed which faults the seeds of real servers get.
 const NewestSearch = 5
@@ -59,6 +59,7 @@ type Behaviour struct {
 	KnowsPackages    bool // the build says which packages are not of the standard library; older cases guess that from their paths
 	SnapshotHooks    bool // the known Raft libraries report their snapshots
 	ExactSyncs       bool // see native.Config
+	CopiesStrings    bool // see native.Config
 	KnowsUnlisted    bool // a vendored package counts even if vendor/modules.txt lacks it
 
 	// The course of a run.
@@ -124,6 +125,7 @@ func Of(k Keys) Behaviour {
 		MapsCache:        k.Version >= 2,
 		CleanLines:       k.Version >= 2,
 		Rereads:          k.Version >= 2,
+		CopiesStrings:    k.Version >= 6,
 		ExactSyncs:       k.Version >= 5,
 		KnowsUnlisted:    k.Version >= 5,
 		ReadErrorsEnd:    k.Version >= 5,

@@ -38,6 +38,8 @@ func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
 	version5 := version4
 	version5.Version, version5.ExactSyncs = 5, true
 	version5.KnowsUnlisted, version5.ReadErrorsEnd, version5.AimsInBursts = true, true, true
+	version6 := version5
+	version6.Version, version6.CopiesStrings = 6, true
 	for _, c := range []struct {
 		keys Keys
 		want Behaviour
@@ -54,6 +56,7 @@ func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
 		{Implied(3), version3},
 		{Implied(4), version4},
 		{Implied(5), version5},
+		{Implied(6), version6},
 		{Keys{Version: 1, Runtime: 2, Revision: 2, IsCalm: true}, asVersion1(calm)},
 	} {
 		if diff := cmp.Diff(c.want, Of(c.keys)); diff != "" {

@@ -257,6 +257,7 @@ func (n *node) processConfig(l *life) native.Config {
 		AIO:              w.switches.AIO,
 		DirectWritesWait: w.switches.DirectWritesWait,
 		ExactSyncs:       w.switches.ExactSyncs,
+		CopiesStrings:    w.switches.CopiesStrings,
 		HidesKernel:      w.hidesKernel,
 		Memory:           n.role.Memory,
 		LastBoot:         n.lastBoot,

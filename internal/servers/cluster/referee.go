@@ -45,7 +45,7 @@ func (r rules) EndFaults() {
 	for _, n := range r.servers() {
 		n.Disk.Full(0, 0)
 		if r.switches.ReadErrorsEnd {
-			n.Disk.EndReadErrors()
+			n.Disk.FailReads(0)
 		}
 		if !n.up() && n.begun && !n.GivenUp() {
 			n.ScheduleRestart(0)

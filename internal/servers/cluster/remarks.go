@@ -29,7 +29,8 @@ const (
 // addRemarks makes a failing run again on ext4, without bulk writes, and without time jumps, and adds the results to each violation.
 // The models differ only in a power loss and on a full disk. The search for a smaller case sets Until, and does not read the text.
 func (w *world) addRemarks(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) error {
-	if len(o.Violations) == 0 || c.Until != "" || c.NoRemarks || w.overLimit {
+	isRead := c.Until == "" && !c.NoRemarks
+	if len(o.Violations) == 0 || !isRead || w.overLimit {
 		return nil
 	}
 	c.Tracer, c.Events, c.Narrator, c.Subjects, c.Record = nil, nil, nil, nil, false

@@ -43,7 +43,8 @@ func (n *node) seeSnapshotCode(calls *native.Stack) {
 // seeDiskCall follows nemesis.AtMoment.
 func (n *node) seeDiskCall(isRare bool) {
 	s := &n.life.snapshot
-	if isRare && (s.calls > 0 || n.world.workload.Bulk.Bursts() && !reportsSnapshots(n.world.programs.librariesOf(n.role))) {
+	mayBeginUnreported := isRare && n.world.workload.Bulk.Bursts() && !reportsSnapshots(n.world.programs.librariesOf(n.role))
+	if isRare && s.calls > 0 || mayBeginUnreported {
 		n.seeSnapshot()
 	} else if s.calls > 0 {
 		s.calls--

@@ -185,7 +185,21 @@ static void syncsByOpen(void) { writeTwoPages(O_DSYNC), pwrite(file, "b", 1, 409
 static void syncsByFlag(void) { writeTwoPages(0), pwritev2(file, &(struct iovec){"b", 1}, 1, 4096, RWF_DSYNC); }
 static void syncsByAIO(void) { writeTwoPages(0), finish(WRITE("b", .aio_offset = 4096, .aio_rw_flags = RWF_SYNC)); }
 
+extern char **environ;
+
+// strings prints whether each string of the environment follows the one before, and the first one the last argument.
+static void strings(const char *lastArgument) {
+	const char *end = lastArgument + strlen(lastArgument) + 1;
+	int gaps = 0;
+	for (char **s = environ; *s; s++) {
+		gaps += *s != end;
+		end = *s + strlen(*s) + 1;
+	}
+	SHOW(gaps);
+}
+
 void runAIO(const char *name) {
+	if (!strcmp(name, "strings")) strings(name);
 	PART(transferFlags) PART(syncsByOpen) PART(syncsByFlag) PART(syncsByAIO)
 	PART(aioTransfers) PART(aioRefusals) PART(aioWaits) PART(aioPoll) PART(aioBatch) PART(aioSyncsEarly) PART(aioSyncsAfterEvent)
 }
