@@ -53,6 +53,6 @@ func (v *Verdict) Limits() []string {
 		"failures that come more than a timeout after the last response or start",
 		"error responses during the faults, and logged errors (set progress or gives_up)",
 		"whether snapshot code has run that writes only through an interface (--cover)",
-		"crash points that only runs outside the profile sweep reach",
+		"which further crash points exist: only the seeds with the profile sweep list them",
 	}
 }

@@ -173,9 +173,13 @@ func (c *check) orderedEvents(stream int) (kept []Event) {
 		switch {
 		case isUnplacedChange && !s.covers(e.Key):
 			c.add(problem(Unwanted, stream, at))
-		case isOld && e.Value == "": // a key that never had a value looks the same
+		case isOld && e.Value == "" && !c.wasWrittenBelow(e.Key, s.From): // a key that never had a value looks like a delete
 		case isUnplacedChange && !slices.ContainsFunc(c.operations, e.canComeFrom):
 			c.add(problem(Invented, stream, at))
+		case isOld && !isInDoubt && c.writeElsewhere(e) != None:
+			p := problem(Misplaced, stream, at)
+			p.Operation = c.writeElsewhere(e)
+			c.add(p)
 		case isOld, isInDoubt && e.Value == "":
 		case e.Kind == Progress:
 			if !isBehind(e, kept) {
@@ -200,6 +204,22 @@ func (c *check) orderedEvents(stream int) (kept []Event) {
 		return nil
 	}
 	return kept
+}
+
+// wasWrittenBelow reports whether a key has surely got a value below a position.
+func (c *check) wasWrittenBelow(key string, position uint64) bool {
+	return slices.ContainsFunc(c.operations, func(o Operation) bool {
+		isBelow := o.Position > 0 && o.Position < position && !c.doubts.Touch(o.Position, position)
+		return o.Key == key && len(o.Values) > 0 && isBelow
+	})
+}
+
+// writeElsewhere returns the write of an event if its response has named another position, or else None.
+func (c *check) writeElsewhere(e Event) int {
+	return slices.IndexFunc(c.operations, func(o Operation) bool {
+		hasOtherPosition := o.Position > 0 && o.Position != e.Position && !c.doubts.Touch(o.Position, o.Position)
+		return e.Value != "" && e.canComeFrom(o) && hasOtherPosition
+	})
 }
 
 // canComeFrom reports whether an operation explains a change at any position.

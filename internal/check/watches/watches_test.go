@@ -184,11 +184,14 @@ func TestAStreamThatRepeatsMayHaveOnlyRealOlderEvents(t *testing.T) {
 		{Key: "a", Values: []string{"2"}, Call: 3, Return: 4, Position: 2, Changes: true},
 	}
 	for _, c := range []struct {
-		old     string
-		repeats bool
-		want    []Harm
-	}{{"1", true, nil}, {"", true, nil}, {"9", true, []Harm{Invented}}, {"1", false, []Harm{Unwanted}}} {
-		events := []Event{{Key: "a", Value: c.old, Position: 1, At: 5}, {Key: "a", Value: "2", Position: 2, At: 5}}
+		key, old string
+		repeats  bool
+		want     []Harm
+	}{
+		{"a", "1", true, nil}, {"b", "", true, nil}, {"a", "", true, []Harm{Invented}}, {"a", "9", true, []Harm{Invented}},
+		{"a", "2", true, []Harm{Misplaced}}, {"a", "1", false, []Harm{Unwanted}},
+	} {
+		events := []Event{{Key: c.key, Value: c.old, Position: 1, At: 5}, {Key: "a", Value: "2", Position: 2, At: 5}}
 		var got []Harm
 		for _, p := range Check(writes, []Stream{{From: 2, Events: events, Repeats: c.repeats}}, nil) {
 			got = append(got, p.Harm)

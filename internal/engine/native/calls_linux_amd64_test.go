@@ -78,6 +78,11 @@ func compareCalls(t *testing.T, program string, source build.Source, parts strin
 				t.Errorf("%s: %s", part, got)
 			}
 		}
+		m := start(t, 1, "transferFlags")
+		m.finish(Exit{})
+		if got := fmt.Sprint(m.process.Refused()); !strings.Contains(got, "pwritev2 (flags 0x") {
+			t.Errorf("refused: %s", got)
+		}
 		if got := binary.Refused(); !slices.Contains(got, "io_uring_setup") {
 			t.Errorf("refused: %v", got)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/engine/linux/system"
 )
 
 // These are arguments of the calls whose names end with "at".
@@ -439,14 +440,14 @@ func (p *Process) syncAll(c *call) int64 {
 	return p.await(c, 0, p.config.Files.Sync)
 }
 
-// syncFileSystem is syncfs(2). Pipes, sockets and the files of an image are not on the disk.
+// syncFileSystem is syncfs(2). Pipes, sockets, the files of an image and those in memory are not on the disk.
 func (p *Process) syncFileSystem(c *call, o *open) int64 {
 	switch {
 	case !p.config.ExactSyncs:
 		return p.syncAll(c)
 	case o.flags&linux.O_PATH != 0:
 		return failure(linux.EBADF)
-	case o.file == nil:
+	case o.file == nil, withinAny(o.path, system.InMemory()...):
 		return 0
 	}
 	p.storeAll()

@@ -27,17 +27,34 @@ func (p *Process) isProbeOfGo(c *call) bool {
 	case p.thread != nil:
 		return false
 	case c.Number == sysSocket:
-		return c.int(0) == sockets.AF_INET6 || c.int(2) == multipathTCP
+		return c.int(0) == sockets.AF_INET6 && p.isCalledBy("net.(*ipStackCapabilities).probe") || c.int(2) == multipathTCP
 	}
 	return c.Caller == 0 || c.Number == sysPrctl && c.Args[0] == nameMemory
+}
+
+// isCalledBy reports whether a function is on the stack of the current call of Go code. Runtime 1 cannot tell, and gets true.
+func (p *Process) isCalledBy(function string) bool {
+	if p.binary.Runtime1 {
+		return true
+	}
+	s := &Stack{addresses: p.returnAddresses(p.peek), binary: p.binary}
+	return slices.Contains(s.Functions(), function)
 }
 
 // noteRefusal follows a call that has failed.
 func (p *Process) noteRefusal(c *call, errno linux.Errno) {
 	var name string
 	switch level := p.table()[c.Number].level; {
-	case level.support == Refused && !level.hasFallback && errno != linux.ECHILD:
+	case level.hasFallback && (level.support == Refused || errno == linux.ENOSYS):
+		isOfLibc := nameOf(c.Number) == "rseq"    // each thread tries it
+		if p.config.Refused != nil && !isOfLibc { // it explains no crash
+			p.config.Refused(nameOf(c.Number))
+		}
+		return
+	case level.support == Refused && errno != linux.ECHILD:
 		name = nameOf(c.Number)
+	case errno == linux.EOPNOTSUPP && slices.Contains([]string{"preadv2", "pwritev2"}, nameOf(c.Number)):
+		name = fmt.Sprintf("%s (flags %#x)", nameOf(c.Number), c.int(5))
 	case errno == linux.ENOPROTOOPT:
 		name = fmt.Sprintf("%s (option %d of level %d)", nameOf(c.Number), c.int(2), c.int(1))
 	case c.Number == sysPrctl:

@@ -39,7 +39,7 @@ func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
 	version5.Version, version5.ExactSyncs = 5, true
 	version5.KnowsUnlisted, version5.ReadErrorsEnd, version5.AimsInBursts = true, true, true
 	version6 := version5
-	version6.Version, version6.CopiesStrings = 6, true
+	version6.Version, version6.CopiesStrings, version6.AimsAtDiscards = 6, true, true
 	for _, c := range []struct {
 		keys Keys
 		want Behaviour

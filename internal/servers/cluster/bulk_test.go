@@ -241,6 +241,26 @@ func TestCrashesMeetTheSnapshotsOfOneServer(t *testing.T) {
 	}
 }
 
+func TestANewLogFileIsNoSnapshot(t *testing.T) {
+	s := compactor(t, keyRequests+"[snapshots]\nbulk_writes = 1000\ntime_jump = '0s'", "-quirk=only-rotates")
+	if _, res := recordedRun(t, s, 6); res.Evidence.Snapshots.Crashes.Sum() > 0 {
+		t.Errorf("got %+v", res.Evidence.Snapshots)
+	}
+}
+
+func TestASnapshotAtSIGTERMOwesACrash(t *testing.T) {
+	s := compactor(t, keyRequests+"[snapshots]\nbulk_writes = 0\ntime_jump = '0s'", "-quirk=snapshot-at-sigterm")
+	s.file.Survives = []string{"kill", "sigterm"}
+	var all evidence.Counts
+	for seed := range uint64(4) {
+		_, res := recordedRun(t, s, seed)
+		all.Add(&res.Evidence)
+	}
+	if len(all.Snapshots.Crashes) == 0 {
+		t.Errorf("the evidence knows of no snapshot: %v, %+v", all.Faults, all.Snapshots)
+	}
+}
+
 func TestAFindingNamesTheKeyOfItsCause(t *testing.T) {
 	const bulk, jump, lost = "bulk #0 = at 1s 200 writes", "time-jump #0 = at 1.9s by 5m", "LIN/not-linearizable"
 	for quirk, want := range map[string]string{"keeps-ten": needsBulk, "expires": fmt.Sprintf(needsJump, 5*time.Minute)} {
@@ -253,7 +273,7 @@ func TestAFindingNamesTheKeyOfItsCause(t *testing.T) {
 }
 
 func TestAPassNamesTheCallsThatGoCodeWasRefused(t *testing.T) {
-	for quirk, want := range map[string]string{"": "[]", "tries-xattr": "[{setxattr 1}]"} {
+	for quirk, want := range map[string]string{"": "[]", "tries-xattr": "[{setxattr 1} {socket (family 10, protocol 0) 1} {splice 1}]"} {
 		r := playFor(t, compactor(t, keyRequests, "-quirk="+quirk), time.Second)
 		r.ends(t, "", "")
 		isNamed := strings.Contains(fmt.Sprint(evidence.Judge(&r.Evidence).Off), "refused system calls: setxattr")

@@ -68,6 +68,10 @@ func (w *world) evidence() evidence.Counts {
 	w.addJumpEvidence(&c)
 	w.addSnapshotCrashes(&c)
 	c.Refused = w.counts.refused
+	if most := w.file.MaxDown; most > 0 && most < int64(w.config.Servers) {
+		text := fmt.Sprintf("faults that stop more than %s at once", evidence.Counted(int(most), "server"))
+		c.AddNeed(evidence.Need{Name: "max-down", Text: text, Help: "max_down forbids them", Optional: true})
+	}
 	for _, name := range []string{requests.TransferLeader, requests.TakeSnapshot} {
 		if w.file.Operator != nil && w.config.Servers > 1 && c.Asked.Of(name) > 0 {
 			c.Operated.Add(name, c.Answered.Of(name))

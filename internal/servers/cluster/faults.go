@@ -208,7 +208,7 @@ func (n *node) survives(m nemesis.Moment) bool {
 		w.workload.Bulk.KeepRecent()
 	}
 	if m != nemesis.MomentSent {
-		n.seeDiskCall(isRare)
+		n.seeDiskCall(m, isRare)
 	}
 	mayStop := w.MayStop(n.Proc)
 	if mayStop && !n.Survive(uint8(m), n.lives) {

@@ -120,6 +120,10 @@ func TestMaxDownLimitsEachWayToStopAServer(t *testing.T) {
 	} {
 		for limit, want := range map[string]int{"max_down = 1": 0, "max_down = 2": 1} {
 			r := play(t, systemOf(t, "", "#faults", limit), first, second)
+			isNamed := slices.ContainsFunc(r.Evidence.Needs, func(n evidence.Need) bool { return n.Name == "max-down" })
+			if isNamed != (want == 0) {
+				t.Errorf("with %s of two servers, the evidence has %v", limit, r.Evidence.Needs)
+			}
 			if got := len(r.events("n1", kind.Ended, "")); got != want {
 				t.Errorf("with %s, %q stops %d servers", limit, second, got)
 			}

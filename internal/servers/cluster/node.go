@@ -118,7 +118,7 @@ func (w *world) addNode(id sim.ProcID) *node {
 	}
 	n.files = files.New(files.Config{
 		Disk: n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(nemesis.Moment(op)) },
-		MapsCache: w.switches.MapsCache,
+		MapsCache: w.switches.MapsCache, Discards: n.seeDiscard,
 	})
 	n.sockets = sockets.New(sockets.Config{
 		Run: &w.stage, Proc: id, Address: clusterfile.AddressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,

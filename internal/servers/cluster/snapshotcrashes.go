@@ -1,7 +1,7 @@
 package cluster
 
 // This file counts the crashes that meet a snapshot. A server has begun one if its Raft library says so, if snapshot code opens a
-// file for writing, or if it has no such library and makes a rare change of its files in a burst.
+// file for writing, or if it has no such library and makes a rare call that discards data in a burst.
 
 import (
 	"slices"
@@ -17,13 +17,14 @@ import (
 
 // nearSnapshot says whether a crash of a process would meet a snapshot.
 type nearSnapshot struct {
-	isWriting bool // by the reports of its library
-	calls     int  // of the disk that are still to come just after the last sign of a snapshot
+	isWriting    bool // by the reports of its library
+	calls        int  // of the disk that are still to come just after the last sign of a snapshot
+	isInRareCall bool // see nemesis.AtMoment
 }
 
 func (n *node) seeSnapshot() {
 	n.life.snapshot.calls = nemesis.CallsAfterSnapshot
-	n.world.counts.hadSnapshot = n.world.counts.hadSnapshot || !n.world.faultsEnded
+	n.world.counts.hadSnapshot = true
 }
 
 func (n *node) seeSnapshotStep(step kind.SnapshotStep) {
@@ -35,20 +36,37 @@ func (n *node) seeSnapshotStep(step kind.SnapshotStep) {
 
 // seeSnapshotCode takes the callers of an open for writing. Most servers also open their snapshots at the start.
 func (n *node) seeSnapshotCode(calls *native.Stack) {
-	if n.up() && n.life.ready && slices.ContainsFunc(calls.Functions(), clusterfile.IsSnapshotCode) {
+	if n.up() && (n.life.ready || n.life.stopping) && slices.ContainsFunc(calls.Functions(), clusterfile.IsSnapshotCode) {
 		n.seeSnapshot()
 	}
 }
 
 // seeDiskCall follows nemesis.AtMoment.
-func (n *node) seeDiskCall(isRare bool) {
+func (n *node) seeDiskCall(m nemesis.Moment, isRare bool) {
 	s := &n.life.snapshot
-	mayBeginUnreported := isRare && n.world.workload.Bulk.Bursts() && !reportsSnapshots(n.world.programs.librariesOf(n.role))
-	if isRare && s.calls > 0 || mayBeginUnreported {
+	s.isInRareCall = isRare
+	begins := isRare && n.world.nemesis.BeginsSnapshot(m) && n.mayHideSnapshot()
+	if isRare && s.calls > 0 || begins {
 		n.seeSnapshot()
 	} else if s.calls > 0 {
 		s.calls--
 	}
+}
+
+// seeDiscard is a files.Config.Discards. A snapshot lets a server drop older data, and a new log file does not.
+func (n *node) seeDiscard() {
+	if !n.up() || !n.life.snapshot.isInRareCall {
+		return
+	}
+	n.world.nemesis.Discards(n.Proc)
+	if n.mayHideSnapshot() {
+		n.seeSnapshot()
+	}
+}
+
+// mayHideSnapshot reports whether a snapshot is likely now, and no library would report it.
+func (n *node) mayHideSnapshot() bool {
+	return n.world.workload.Bulk.Bursts() && !reportsSnapshots(n.world.programs.librariesOf(n.role))
 }
 
 // countSnapshotCrash comes before the end of a process.

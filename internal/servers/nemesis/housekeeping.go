@@ -126,7 +126,7 @@ func (n *Nemesis) AtMoment(server sim.ProcID, m Moment) (isRare bool) {
 		n.aimAtStep(server, kind.SnapshotBegins)
 	}
 	if isRare {
-		n.aimInBurst(server, m != Moment(files.OpCreate))
+		n.aimAtRareCall(server, m)
 	}
 	return isRare
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/workload"
 	"raftsim/sim"
@@ -131,11 +132,40 @@ const CallsAfterSnapshot = 8
 // its mistakes.
 type burstSnapshots struct {
 	hasBegun bool
+	creates  uint64 // the rare ones until the first one has ended
 	firstEnd uint64 // the moment at which the first one has ended, or 0
 	crashes  uint64 // that aimInBurst has planned
 }
 
 func (b *burstSnapshots) owesCrash() bool { return b.firstEnd != 0 && b.crashes == 0 }
+
+// aimAtRareCall takes a rare change of a server's files.
+func (n *Nemesis) aimAtRareCall(server sim.ProcID, m Moment) {
+	b, isCreate := &n.housekeeping.burst, m == Moment(files.OpCreate)
+	switch {
+	case !n.draw.AimsAtDiscards:
+		n.aimInBurst(server, !isCreate)
+	case n.BeginsSnapshot(m):
+		n.aimInBurst(server, false)
+	case isCreate && b.firstEnd == 0 && n.planner.bursts:
+		b.creates++
+	}
+}
+
+// BeginsSnapshot reports whether a rare change of files is likely the beginning of a snapshot. A server that has created many
+// files before its first one does that for other reasons, too.
+func (n *Nemesis) BeginsSnapshot(m Moment) bool {
+	const mostCreates = 2 // a snapshot and a new log
+	b := &n.housekeeping.burst
+	return m == Moment(files.OpCreate) && b.firstEnd != 0 && b.creates <= mostCreates
+}
+
+// Discards is the event of a rare call that discards data, as at the end of a snapshot.
+func (n *Nemesis) Discards(server sim.ProcID) {
+	if n.draw.AimsAtDiscards {
+		n.aimInBurst(server, true)
+	}
+}
 
 // aimInBurst takes the beginning or the end of a snapshot. It lets a single server crash in its second one or just after it, and seldom
 // in later ones. In a cluster, aimAtStep has the servers that are not away.

@@ -146,7 +146,7 @@ func (ch *bulkCheck) takeRead(c *bulkClient, m *message) {
 	if slices.ContainsFunc(k.writes, func(o bulkOperation) bool { return o.ret > read.call }) { // the key has changed meanwhile
 		return
 	}
-	ch.read += evidence.One(!k.isRead)
+	ch.read += evidence.One(!k.isRead && k.first.outcome == answered)
 	k.isRead = true
 	isRight := ch.isExpected(k, read)
 	if isRight || !ch.plan.weak() {

@@ -251,6 +251,9 @@ func (ch *watchCheck) addEvidence(c *evidence.Counts) {
 		const help = "give put or get a position, and check the fields of watch and its key compacted"
 		c.AddNeed(evidence.Need{Name: "no-watch-event", Text: text, Help: help, Met: met})
 	}
+	if ch.plan.watchesRepeat {
+		c.AddNeed(evidence.Need{Name: "watch-repeats", Text: "that no watch repeats an event", Help: "watch_repeats permits that", Optional: true})
+	}
 	c.Checked.Add("watch event", ch.checked)
 	var caughtUp uint64
 	for i := range ch.clients {

@@ -26,7 +26,7 @@ type liveCase struct {
 
 	isUnconfirmed bool   // it is stored without any further run
 	isMeasured    bool   // the campaign has spent all its time for similar runs
-	remark        string // on the case from which a search has begun, see checker.Parts.OnCase
+	remark        string // on the run that has found it, see checker.Parts.OnCase
 }
 
 // search is store.Case.Search: what a report says about the search that has found the case.
@@ -145,6 +145,7 @@ func (s *Shard) keepFirst(f store.Sighting, k campaign.Kept, always bool) error 
 	first := &liveCase{Case: store.Case{Identity: f.Identity, Set: s.config.Set, Known: f.Known}, made: made}
 	first.isMeasured = k.Written.Case != nil && s.isShared(f.Scenario)
 	res := k.Result
+	first.remark = remarkOn(res)
 	if w := k.Written; w.Similar.Runs > 0 || first.isMeasured { // the campaign has done the work of measure
 		if v, _ := w.Result.Primary(); nameOf(v) == f.Identity {
 			first.made, first.similar, res = w.Case, w.Similar, w.Result
@@ -196,10 +197,19 @@ func (s *Shard) isChaotic(scenario string) bool {
 // smallCaseOf returns what keepSmaller needs besides the result of the search.
 func (s *Shard) smallCaseOf(k campaign.Kept) *liveCase {
 	small := &liveCase{Case: store.Case{Identity: sim.Printable(k.Identity)}, isMeasured: s.isShared(k.Scenario)}
-	if v, fails := k.Result.Primary(); fails && k.Shrunk.Case.Seed == k.Seed {
-		small.remark = v.Parts.OnCase
+	if remark := remarkOn(k.Result); remark != "" && k.Shrunk.Case.Seed == k.Seed {
+		small.remark = " Before shrinking:" + remark
 	}
 	return small
+}
+
+// remarkOn returns the remark of the violation for which a run counts. res may be nil.
+func remarkOn(res *scenarios.Result) string {
+	if res == nil {
+		return ""
+	}
+	v, _ := res.Primary()
+	return v.Parts.OnCase
 }
 
 // keepSmaller stores the result of a search, unless the store has a case that is as good and needs nothing else.
@@ -322,8 +332,8 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	text, c.Passing = notes.Into(text), notes.Counts().Runs
 	c.Night, c.Build, c.Scenario, c.Seed, c.Detail = s.Night, s.plan.Build, c.made.Scenario, c.made.Seed, campaign.ViolationLine(v)
 	c.Test = v.Test
-	if v.Parts.OnCase == "" && c.remark != "" {
-		c.Detail += " Before shrinking:" + c.remark
+	if v.Parts.OnCase == "" {
+		c.Detail += c.remark
 	}
 	c.Origin = origin.OfScenarios(cat, c.Scenario).String()
 	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil

@@ -79,10 +79,11 @@ simrun-report:
     reports:
       junit: "@WORK@/report/**/junit.xml"
 
-# Without rules, this job joins the pipelines of branches, or those that your "workflow" selects. A rule for merge requests
-# would start a second pipeline without your own jobs, and only that one would decide about the merge.
+# This job joins the pipelines of branches, or those that your "workflow" selects. A pipeline without your own jobs could decide
+# about a merge alone, but GitLab makes none that has only the stage .post. With "needs", the job still begins at once.
 simrun-change:
   extends: .simrun
+  stage: .post
   needs: []
   except: [schedules, tags]
   script:

@@ -141,6 +141,9 @@ func (fs *FS) resize(n *inode, size int64) linux.Errno {
 	fs.load(n)
 	n.writeBack()
 	old, stored := n.data.Size(), n.data.Stored()
+	if size < old {
+		fs.noteDiscard(n)
+	}
 	if err := n.data.Truncate(size); err != nil {
 		return errnoOf(err)
 	}

@@ -49,6 +49,9 @@ type Config struct {
 	// Moment may be nil. If it returns false, a fault has ended the process. The call then has no effect and
 	// returns EIO; after OpSynced, the process never hears of the sync.
 	Moment func(Op) (alive bool)
+	// Discards is called when a call removes, replaces or cuts a file with synced bytes. If no file was ever synced, all bytes
+	// count. It may be nil.
+	Discards func()
 }
 
 // FS is the file system of one machine, for one run. It outlives processes. Calls with a path take the
@@ -69,6 +72,7 @@ type FS struct {
 
 	syncs      []syncing // under way, the oldest first
 	syncErrors uint64
+	hasSynced  bool // the bytes of any file
 	tickets    vfs.Ticket
 
 	life    uint64 // rises when a process ends, which closes its files
@@ -239,6 +243,14 @@ func (fs *FS) Statfs() Space {
 		}
 	}
 	return s
+}
+
+// noteDiscard comes before a file loses bytes.
+func (fs *FS) noteDiscard(n *inode) {
+	isData := n.data.Size() > 0 && (n.wasSynced || !fs.hasSynced)
+	if isData && fs.config.Discards != nil {
+		fs.config.Discards()
+	}
 }
 
 // survives reports whether the process survives a moment.

@@ -28,8 +28,9 @@ type inode struct {
 	opened []*File
 	holds  int // durable names, changes in the journal, and open descriptions; at 0 it is freed
 
-	dirty  bool        // changed since the last sync began
-	failed linux.Errno // of a sync that nobody waited for: the next one reports it
+	dirty     bool        // changed since the last sync began
+	wasSynced bool        // while it had bytes
+	failed    linux.Errno // of a sync that nobody waited for: the next one reports it
 	// The newest change of names when the inode last changed, and when its size or its blocks did.
 	touched, grown uint64
 

@@ -40,6 +40,9 @@ func (fs *FS) change(c change) {
 		c.inode.links++
 		c.inode.parent = dir
 	}
+	if n := c.unlinked; n != nil && n.links == 0 {
+		fs.noteDiscard(n)
+	}
 	if n := c.unlinked; n != nil && n.unused() {
 		n.data.GiveBack()
 	}

@@ -93,6 +93,9 @@ func (fs *FS) begin(s syncing) {
 	if fs.forgets {
 		s.upTo, s.flush = 0, true
 	}
+	if n := s.file; n != nil && !s.flush && n.data.Size() > 0 {
+		n.wasSynced, fs.hasSynced = true, true
+	}
 	fs.tickets++
 	s.ticket = fs.tickets
 	fs.syncs = append(fs.syncs, s)
