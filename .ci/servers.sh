@@ -11,6 +11,7 @@
 # RAFTSIM_MEMORY_RUNS that of the runs for memory. Each is at most 1000.
 
 server_seeds=${RAFTSIM_SERVER_SEEDS:-167} # 4 examples x 3 conditions x 167 are 2004 replays
+first_seed=1
 memory_runs=${RAFTSIM_MEMORY_RUNS:-1000}
 memory_limit=1024 # MiB
 
@@ -65,7 +66,7 @@ copy_examples() {
 campaign() {
 	local window=5s
 	[ "$1" != nats ] || window=20s
-	"${before[@]}" "$work/simrun" --cluster "$2/examples/$1" campaign mixed --seeds "1-$4" --set run.window=$window --set faults.window=$window \
+	"${before[@]}" "$work/simrun" --cluster "$2/examples/$1" campaign mixed --seeds "$first_seed-$((first_seed + $4 - 1))" --set run.window=$window --set faults.window=$window \
 		--shrink 0 --hang 30m --out "$3" --format json --quiet "${@:5}" || [[ $? == [13] ]]
 }
 before=()

@@ -86,7 +86,7 @@ run_stages() {
 
 # check_stage NAME runs a stage, and adds its line to the table.
 check_stage() {
-	local name=$1 code result work TIMEFORMAT='%0R %0U %0S'
+	local name=$1 code result work times TIMEFORMAT='%0R %0U %0S'
 	work=$(mktemp -d)
 	export RAFTSIM_SKIPPED=$work/skipped # tests add to it too: see testlevel.NoteSkipped
 	touch "$RAFTSIM_SKIPPED"
@@ -108,7 +108,8 @@ check_stage() {
 		[ -z "$passes" ] || touch "$passes/$name"
 	fi
 	echo "    $result"
-	echo "$name $(tail -n 1 "$work/time") $result" >>"$common/table"
+	times=$(grep -xE '[0-9]+ [0-9]+ [0-9]+' "$work/time") || times='0 0 0' # after a signal, the shell may print no times
+	echo "$name $times $result" >>"$common/table"
 	cat "$RAFTSIM_SKIPPED" >>"$common/skipped"
 	rm -rf "$work" || true # an interrupted program may still write there
 }
