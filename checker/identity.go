@@ -20,10 +20,11 @@ func (v Violation) Identity() string {
 	return v.Signature() + markSeparator + v.Mark
 }
 
-// HasIdentity reports whether a violation has an identity, or had it in an earlier version.
+// HasIdentity reports whether a violation has an identity, had it in an earlier version, or has a missing sync with it.
 func (v Violation) HasIdentity(identity string) bool {
-	isOlder := identity != "" && slices.Contains([]string{v.Former, v.Previous, v.Earlier}, identity)
-	return isOlder || identity == v.Identity()
+	others := []string{v.Former, v.Previous, v.Earlier, v.MissingSync.Identity}
+	isOther := slices.Contains(others, identity) || strings.Contains(v.Older, "\t"+identity+"\n")
+	return identity != "" && isOther || identity == v.Identity()
 }
 
 // SplitIdentity returns the signature and the mark of an identity.

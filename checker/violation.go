@@ -100,6 +100,10 @@ type Violation struct {
 	Previous string `json:",omitempty"`
 	// Earlier is like Former, for commit 57fe1b96. Its rule can be another one. Even an exact entry for it covers the violation.
 	Earlier string `json:",omitempty"`
+	// Older is like Earlier, for all later releases. Each line has a commit, a tab and an identity.
+	Older string `json:",omitempty"`
+	// MissingSync is the cause, if an experiment with real servers has found one.
+	MissingSync MissingSync `json:",omitzero"`
 	// Harm says what a violation of real servers shows.
 	Harm Harm `json:",omitzero"`
 	// Parts has the pieces of Detail that tools need alone.
@@ -138,6 +142,25 @@ func (v Violation) WithoutRemark() Violation {
 	v.Detail = strings.TrimSuffix(v.Detail, v.Parts.OnCase)
 	v.Parts.OnCase = ""
 	return v
+}
+
+// MissingSync is a call that a power loss has undone. If it survives, the violation goes away.
+type MissingSync struct {
+	Identity string `json:"identity,omitempty"` // of the finding; "" if no such call was found
+	Call     string `json:"call,omitempty"`     // write, mapped write, resize, creation, rename or removal
+	Path     string `json:"path,omitempty"`     // of its file
+	Needs    string `json:"needs,omitempty"`    // a sync of the "file", or of its "folder"
+	Function string `json:"function,omitempty"` // that makes the call; "" in a program without symbols
+	File     string `json:"file,omitempty"`     // of that function
+	Line     int    `json:"line,omitempty"`     // of the call; 0 outside Go
+	Stack    string `json:"stack,omitempty"`    // these three and the next callers, for people
+	Node     uint64 `json:"node,omitempty"`     // the server that has lost power
+	At       int64  `json:"at_ns,omitempty"`    // the time of that, in virtual nanoseconds
+	Trials   int    `json:"trials,omitempty"`   // the further runs until it was known
+	// IsUnchecked says that the trial in which all such calls were durable has no verdict.
+	IsUnchecked bool `json:"unchecked,omitempty"`
+	// InTrial says that the violation is from a trial in which other calls were durable. It need not have a cause.
+	InTrial bool `json:"in_trial,omitempty"`
 }
 
 // Harm has the facts behind the mark and the detail of a violation.

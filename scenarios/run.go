@@ -50,6 +50,8 @@ type RunOptions struct {
 	Similar bool
 	// NoRemarks: the text of a violation may lack remarks that cost a further run, such as whether it needs its disk model.
 	NoRemarks bool
+	// NoCauses: make no trials to find a missing sync, so each violation has the name of its symptom.
+	NoCauses bool
 	// Expected: a run of real servers ignores run.early_end if its first violation is one of these; may be nil.
 	Expected world.ViolationSet
 }
@@ -89,7 +91,7 @@ func (r *Runner) run(c *Case, o RunOptions, events *record.Writer) (*Result, err
 	cfg.Record, cfg.CheckOnce, cfg.Tracer, cfg.Events = o.Record, o.CheckOnce, o.Tracer, events
 	cfg.Narrator, cfg.Meter, cfg.Bounds.Stop = o.Narrator, o.Meter, o.Stop
 	cfg.Watch, cfg.Until, cfg.Subjects, cfg.NoDigest = o.Watch, o.Until, o.Subjects, o.NoDigest
-	cfg.Similar, cfg.NoRemarks, cfg.Expected = o.Similar, o.NoRemarks, o.Expected
+	cfg.Similar, cfg.NoRemarks, cfg.NoCauses, cfg.Expected = o.Similar, o.NoRemarks, o.NoCauses, o.Expected
 	if o.Narrator != nil {
 		cfg.Narrator = printing{o.Narrator}
 	}

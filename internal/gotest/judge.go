@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
 	"raftsim/sim"
@@ -252,7 +253,7 @@ type failure struct {
 	rule, test, text string
 	message          string // for people, if text lacks a part
 	mark, former     string // see marks.go
-	previous         string // the mark for checker.Violation.Previous, or ""
+	previous         string // the mark in names.Commit7ad81bb7, or ""
 	formerRule       string // if it is not rule
 	stacks           string // replace those in the log
 	isGrouped        bool   // they have the form of dump.GroupStacks
@@ -325,9 +326,9 @@ func (j *judge) find(f failure) {
 		v.Mark = inPackage(v.Mark, j.world.system.Package.Name)
 	}
 	if f.rule != rulePanicked && (!isOfGoroutines(v) || f.formerRule != "") {
-		v.Former = formerIdentity(f)
+		names.Set(&v, names.Commit42a42530, formerIdentity(f))
 	}
-	v.Previous = j.previousIdentity(f)
+	names.Set(&v, names.Commit7ad81bb7, j.previousIdentity(f))
 	if f.order == nil {
 		f.order = j.order.beforePanic(f.goroutine)
 	}

@@ -21,12 +21,12 @@ import (
 
 func inPackage(mark, name string) string { return mark + ", in " + name }
 
-// formerIdentity returns the checker.Violation.Former of a failure.
+// formerIdentity returns the name of a failure in names.Commit42a42530.
 func formerIdentity(f failure) string {
 	return listedIdentity(cmp.Or(f.formerRule, f.rule), logs.Shortened(f.former))
 }
 
-// previousIdentity returns the checker.Violation.Previous of a failure.
+// previousIdentity returns the name of a failure in names.Commit7ad81bb7.
 func (j *judge) previousIdentity(f failure) string {
 	if f.previous == "" || f.previous == f.mark {
 		return ""

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/names"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
 )
@@ -111,7 +112,7 @@ func (j *judge) endSuite(call bareCall) {
 	all := j.world.stage.Findings.All()
 	for i, v := range all {
 		if slices.Contains(j.suite.reports, v.Identity()) {
-			all[i].Previous = previous
+			names.Set(&all[i], names.Commit7ad81bb7, previous)
 		}
 	}
 }

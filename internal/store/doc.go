@@ -73,7 +73,7 @@
 //
 //   - 70, then 4: a shard ended with this code.
 //   - 1: a finding was seen that no known entry accepts, or that is back again, or that is new and
-//     accepted only by a broad entry.
+//     accepted only by a broad entry, or that is known and has grown ([Growth]).
 //   - 3: a shard is missing or has not ended, a file was skipped, no run passed, too many runs are
 //     inconclusive, a stored case has become unreadable, or earlier nights were lost. If no night was
 //     named, also: another night has files but no checkpoint, or the latest plan belongs to an earlier

@@ -5,10 +5,12 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"raftsim/internal/check/names"
 )
 
 // NewestNaming counts the versions that have renamed findings, since stores record it.
-const NewestNaming = 1
+const NewestNaming = names.Version
 
 func (c *contents) naming() int {
 	oldest := NewestNaming
@@ -18,34 +20,53 @@ func (c *contents) naming() int {
 	return oldest
 }
 
+// formerName is the identity that an older version of the names has given to a finding.
+type formerName struct {
+	identity string
+	version  int
+}
+
 // pastOf returns the track of a former identity, or nil. An identity that is still in use is the past of another one only if
-// an earlier version has shown it.
-func (m *memory) pastOf(former string) *track {
-	if t := m.tracks[former]; t != nil && t.Naming < NewestNaming {
+// its own version has shown it.
+func (m *memory) pastOf(former formerName) *track {
+	if t := m.tracks[former.identity]; t != nil && t.Naming <= former.version {
 		return t
 	}
 	return nil
 }
 
 // formerNames returns the identities that earlier versions gave to the findings of a night.
-func (m *memory) formerNames(c *contents) map[string]string {
+func (m *memory) formerNames(c *contents) map[string]formerName {
 	var all Tally
 	for _, p := range c.plans {
-		all.Add(&Tally{Former: p.Tally.Former, Formers: p.Tally.Formers})
+		all.Add(&Tally{Former: p.Tally.Former, Formers: p.Tally.Formers, Before: p.Tally.Before})
 	}
-	for identity := range all.Former {
-		all.Former[identity] = all.FormerOf(identity, func(name string) bool { return m.pastOf(name) != nil })
+	former := map[string]formerName{}
+	for identity := range joinedKeys(all.Former, all.Before) {
+		name, version := all.FormerOf(identity, func(name string, version int) bool { return m.pastOf(formerName{name, version}) != nil })
+		former[identity] = formerName{name, version}
 	}
-	return all.Former
+	return former
 }
 
-// FormerOf returns a former identity of a finding that earlier nights have shown, or else its newest one, or "".
-func (t *Tally) FormerOf(identity string, wasShown func(string) bool) string {
-	newest, all := t.Former[identity], t.Formers[identity]
-	if at := slices.IndexFunc(all, wasShown); at >= 0 && !wasShown(newest) {
-		return all[at]
+func joinedKeys(a, b map[string]string) map[string]string {
+	both := map[string]string{}
+	maps.Copy(both, a)
+	maps.Copy(both, b)
+	return both
+}
+
+// FormerOf returns a former identity of a finding that nights of its version have shown, or else its newest one of version 0, or "".
+func (t *Tally) FormerOf(identity string, wasShown func(name string, version int) bool) (name string, version int) {
+	if before := t.Before[identity]; wasShown(before, 1) {
+		return before, 1
 	}
-	return newest
+	for _, name := range append([]string{t.Former[identity]}, t.Formers[identity]...) {
+		if wasShown(name, 0) {
+			return name, 0
+		}
+	}
+	return t.Former[identity], 0
 }
 
 func sortedUnion(a, b []string) []string {
@@ -74,7 +95,7 @@ func (m *memory) newTrack(identity string, build Build, naming int, former *trac
 }
 
 // rename takes each former identity from the list of findings, once a night has shown one of its own.
-func (m *memory) rename(c *contents, seen map[string][]sight, former map[string]string) {
+func (m *memory) rename(c *contents, seen map[string][]sight, former map[string]formerName) {
 	for identity := range seen {
 		m.tracks[identity].renamed = false
 	}

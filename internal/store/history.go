@@ -132,6 +132,9 @@ type Finding struct {
 	Further []FurtherCase
 	Replays []Replay // of its cases in the last night, and of other cases that showed it
 
+	// Growth is set if the finding is known, and has become clearly more frequent in the last night. It then counts.
+	Growth *Growth
+
 	Naming int // the Tally.Naming of its first night
 }
 

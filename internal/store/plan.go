@@ -74,20 +74,22 @@ func (b Build) String() string {
 
 // Entry is an entry of the list of known violations.
 type Entry struct {
-	Place    string `json:"place"` // "known.toml:12"; it names the entry within its plan
-	Rule     string `json:"rule,omitempty"`
-	Finding  string `json:"finding,omitempty"` // an identity; "" for a broad entry
-	Exact    bool   `json:"exact,omitempty"`
-	Scenario string `json:"scenario,omitempty"`
-	Detail   string `json:"detail,omitempty"`
-	With     string `json:"with,omitempty"`
-	Reason   string `json:"reason,omitempty"`
-	Expires  string `json:"expires,omitempty"` // the last valid day, "2027-03-31"
+	Place    string   `json:"place"` // "known.toml:12"; it names the entry within its plan
+	Rule     string   `json:"rule,omitempty"`
+	Finding  string   `json:"finding,omitempty"` // an identity; "" for a broad entry
+	Exact    bool     `json:"exact,omitempty"`
+	Version  int      `json:"version,omitempty"`
+	Rate     Fraction `json:"rate,omitzero"` // that the user has accepted
+	Scenario string   `json:"scenario,omitempty"`
+	Detail   string   `json:"detail,omitempty"`
+	With     string   `json:"with,omitempty"`
+	Reason   string   `json:"reason,omitempty"`
+	Expires  string   `json:"expires,omitempty"` // the last valid day, "2027-03-31"
 }
 
 // key returns the part of e that says what it matches. It stays the same when lines move.
 func (e Entry) key() Entry {
-	e.Place, e.Reason, e.Expires = "", "", ""
+	e.Place, e.Reason, e.Expires, e.Rate = "", "", "", Fraction{}
 	return e
 }
 

@@ -70,6 +70,7 @@ type track struct {
 	upgraded    map[string]bool     // with renamed: the builds of the first night with new names
 	earlier     []string            // see Tally.Earlier
 	wasOpen     bool                // a night has shown one of those names, and it was not fixed
+	rates       map[setting]rates   // see growth.go
 	hadFormer   bool                // an earlier version gave it another identity
 }
 
@@ -108,7 +109,7 @@ func (m *memory) add(i int, c *contents) (counting []Finding) {
 		seen[s.Identity] = append(seen[s.Identity], s)
 		if m.tracks[s.Identity] == nil {
 			m.tracks[s.Identity] = m.newTrack(s.Identity, s.build, c.naming(), m.pastOf(former[s.Identity]))
-			m.tracks[s.Identity].hadFormer = former[s.Identity] != ""
+			m.tracks[s.Identity].hadFormer = former[s.Identity].identity != ""
 		}
 		if s.entry != nil {
 			key := s.entry.key()
@@ -135,6 +136,7 @@ func (m *memory) add(i int, c *contents) (counting []Finding) {
 		} else {
 			t.miss(c)
 		}
+		t.compareRates(c)
 		if t.Nights[i].State = t.State; t.Counts && !t.renamed {
 			counting = append(counting, t.Finding)
 		}

@@ -23,10 +23,13 @@ type Tally struct {
 	Asked    map[string]uint64   `json:"-"`                 // by counter of a fault: how often it could have struck
 	Exempt   map[string]uint64   `json:"exempt,omitempty"`  // by exemption: runs that used it
 	Also     map[string]uint64   `json:"also,omitempty"`    // by identity: failing runs that had it, and count for another finding
-	Former   map[string]string   `json:"former,omitempty"`  // by identity: its name in the nights of earlier versions
+	Former   map[string]string   `json:"former,omitempty"`  // by identity: its name in version 0 of the names
 	Formers  map[string][]string `json:"formers,omitempty"` // by identity: all such names, sorted, if it has had several
-	Earlier  map[string][]string `json:"earlier,omitempty"` // by identity: each checker.Violation.Earlier, sorted
+	Earlier  map[string][]string `json:"earlier,omitempty"` // by identity: its names in version 1, sorted
+	Before   map[string]string   `json:"before,omitempty"`  // by identity: the last of those
 	Naming   int                 `json:"naming,omitempty"`  // the NewestNaming of the program that has made the runs
+	// Simulator names the version of raftsim that has made the runs. Older checkpoints have none.
+	Simulator string `json:"simulator,omitempty"`
 	// Together splits Also by the finding for which the runs count. Its keys come from [Pair].
 	Together map[string]uint64 `json:"together,omitempty"`
 	// Setup has the violation of a failed run without faults before a campaign: by identity, the advice.
@@ -98,8 +101,9 @@ func (t *Tally) Add(other *Tally) {
 	combine(&t.Also, other.Also, plus)
 	combine(&t.Together, other.Together, plus)
 	combine(&t.Setup, other.Setup, func(a, b string) string { return max(a, b) })
-	t.Naming = max(t.Naming, other.Naming)
+	t.Naming, t.Simulator = max(t.Naming, other.Naming), max(t.Simulator, other.Simulator)
 	combine(&t.Earlier, other.Earlier, sortedUnion)
+	combine(&t.Before, other.Before, func(a, b string) string { return max(a, b) })
 	combine(&t.Formers, other.Formers, sortedUnion)
 	combine(&t.Former, other.Former, func(a, b string) string { return max(a, b) })
 	combine(&t.Peaks, other.Peaks, func(a, b uint64) uint64 { return max(a, b) })

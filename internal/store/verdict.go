@@ -34,6 +34,8 @@ func judge(n *Night, findings []Finding, skipped int) (v Verdict) {
 	for _, f := range findings {
 		text := string(f.State)
 		switch {
+		case f.Growth != nil:
+			text = f.Growth.String()
 		case f.State == Known:
 			text = "seen before, and not in the known violations"
 		case f.State == New && f.Entry != nil:

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 )
 
@@ -17,7 +18,7 @@ type Also struct {
 func (s *Summary) countAlso(run Run, res *scenarios.Result) {
 	besides := run.Identity
 	for _, v := range Others(res.Violations, besides) {
-		run.Signature, run.Identity = v.Signature(), v.Identity()
+		run.Signature, run.Identity = v.Signature(), names.Of(v)
 		at := slices.IndexFunc(s.Also, func(a Also) bool { return a.Besides == besides && a.Identity == run.Identity })
 		if at < 0 {
 			at, s.Also = len(s.Also), append(s.Also, Also{Finding{Run: run}, besides})
@@ -36,11 +37,11 @@ func (s *Summary) Besides(identity string) (all []Finding) {
 	return all
 }
 
-// Others returns the first violation of each identity, except for one identity.
+// Others returns the first violation of each finding, except for the one with an identity.
 func Others(violations []checker.Violation, identity string) (all []checker.Violation) {
 	seen := map[string]bool{identity: true}
 	for _, v := range violations {
-		if its := v.Identity(); !seen[its] {
+		if its := names.Of(v); !seen[its] {
 			seen[its] = true
 			all = append(all, v)
 		}

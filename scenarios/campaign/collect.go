@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/check/names"
 	"raftsim/internal/crash/fingerprint"
 	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
@@ -310,7 +311,7 @@ func (c *collector) add(r result) {
 			r.result.Verdict, r.result.Unfinished, r.result.Undecided = scenarios.Inconclusive, true, r.err.Err.Error()
 		}
 		waits := r.index != c.next || r.isPreview
-		if _, known := c.kinds[r.result.Identity()]; r.result.Verdict == scenarios.Violation && !known && waits {
+		if _, known := c.kinds[findingIn(r.result)]; r.result.Verdict == scenarios.Violation && !known && waits {
 			c.waiting = append(c.waiting, waiting{r.index, time.Now()})
 		}
 	}
@@ -349,8 +350,16 @@ func (c *collector) run(r result) Run {
 	k, seed := c.team.at(r.index)
 	return Run{
 		Scenario: c.summary.Scenarios[k], Seed: seed, Verdict: r.result.Verdict, Signature: r.result.Signature, Digest: r.result.Digest,
-		Identity: r.result.Identity(), Without: r.without,
+		Identity: findingIn(r.result), Without: r.without,
 	}
+}
+
+// findingIn returns the name of the finding for which a run counts, or "".
+func findingIn(res *scenarios.Result) string {
+	if v, fails := res.Primary(); fails {
+		return names.Of(v)
+	}
+	return ""
 }
 
 func (c *collector) sum(r result) {

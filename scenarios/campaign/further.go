@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"raftsim/internal/check/names"
 	"raftsim/internal/crash/fingerprint"
 	"raftsim/scenarios"
 )
@@ -35,6 +36,9 @@ func (c *collector) split(h hit) fingerprint.Fingerprint { return c.usual.Split(
 
 // choose gives a further run of the finding at a position of Summary.Findings its chance of a seed file.
 func (c *collector) choose(at int, run Run, res *scenarios.Result) {
+	if names.IsMissingSync(run.Identity) { // its runs differ in their symptoms, and have one cause
+		return
+	}
 	c.hits[at] = fingerprint.Choose(append(c.hits[at], hit{Run: run, Result: essence(res)}), c.split)
 }
 

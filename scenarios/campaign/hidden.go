@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"raftsim/checker"
-	"raftsim/internal/report/sentences"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 )
 
@@ -45,7 +45,7 @@ type Hidden struct {
 // countHidden adds the known findings of a run to the summary. Call it after Accept.
 func (s *Summary) countHidden(run Run, res *scenarios.Result) {
 	for _, h := range hiddenIn(s.Known, run.Scenario, res) {
-		run.Signature, run.Identity = h.violation.Signature(), h.violation.Identity()
+		run.Signature, run.Identity = h.violation.Signature(), names.Of(h.violation)
 		at := slices.IndexFunc(s.Hidden, func(o Hidden) bool { return o.Entry == h.entry && o.Identity == run.Identity })
 		if at < 0 {
 			at, s.Hidden = len(s.Hidden), append(s.Hidden, Hidden{Finding{Run: run}, h.entry})
@@ -75,11 +75,11 @@ type hidden struct {
 func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hidden) {
 	seen := make(map[string]bool)
 	for _, v := range res.Known {
-		if seen[v.Identity()] {
+		if seen[names.Of(v)] {
 			continue
 		}
 		covers := func(u KnownUse) bool { return !u.Expired && u.covers(scenario, v, res.Known) }
-		at := slices.IndexFunc(uses, func(u KnownUse) bool { return u.names(v) && covers(u) })
+		at := slices.IndexFunc(uses, func(u KnownUse) bool { return u.named().Names(v) && covers(u) })
 		if at < 0 {
 			at = slices.IndexFunc(uses, func(u KnownUse) bool { return u.Finding != "" && covers(u) })
 		}
@@ -87,7 +87,7 @@ func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hi
 			at = slices.IndexFunc(uses, covers)
 		}
 		if at >= 0 {
-			seen[v.Identity()] = true
+			seen[names.Of(v)] = true
 			all = append(all, hidden{v, at})
 		}
 	}
@@ -97,9 +97,9 @@ func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hi
 // KnownLines returns the entry of a file of known violations that names a finding. The user has to
 // complete its reason.
 func KnownLines(identity string) []string {
-	lines := []string{"[[known]]", "finding = " + strconv.Quote(asListed(identity)), `reason = "..."`}
-	if sentences.EndsWithRestart(identity) {
-		lines = append(lines, "exact = true")
+	version := "version = " + strconv.Itoa(names.Version)
+	if !names.HasCause(identity) {
+		version += "  # names only a symptom, so it can hide a rare new bug"
 	}
-	return lines
+	return []string{"[[known]]", "finding = " + strconv.Quote(names.Listed(identity)), `reason = "..."`, version}
 }

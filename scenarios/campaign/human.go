@@ -7,6 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -63,7 +64,7 @@ func outcomeSentence(res *scenarios.Result) string {
 }
 
 // ViolationLine describes a violation in one sentence: the rule, the server, the time and the
-// details. It quotes unprintable bytes of the application.
+// details. A second one names its missing sync. It quotes unprintable bytes of the application.
 func ViolationLine(v checker.Violation) string {
 	text := v.Property.Name() + " (" + sim.Printable(v.Signature()) + ")"
 	if v.Node != 0 {
@@ -75,7 +76,7 @@ func ViolationLine(v checker.Violation) string {
 	if v.Step != 0 {
 		text += fmt.Sprintf(", step %d", v.Step)
 	}
-	return text + ": " + strings.TrimRight(sim.Printable(v.Detail), ".") + "."
+	return strings.TrimSpace(text + ": " + strings.TrimRight(sim.Printable(v.Detail), ".") + ". " + names.Cause(v))
 }
 
 func signatures(violations []checker.Violation) []string {

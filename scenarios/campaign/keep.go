@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/run/origin"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
@@ -29,7 +30,7 @@ func TextOf(cat *scenarios.Catalogue, c *scenarios.Case, res *scenarios.Result, 
 // namedAfter returns a result in which a rule or finding comes first, if the run has it.
 func namedAfter(res *scenarios.Result, signature string) *scenarios.Result {
 	at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool {
-		return v.Signature() == signature || v.HasIdentity(signature) || sim.Printable(v.Identity()) == signature
+		return v.Signature() == signature || names.Has(v, signature)
 	})
 	if at < 0 {
 		return res

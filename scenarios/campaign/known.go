@@ -1,7 +1,6 @@
 package campaign
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -9,14 +8,15 @@ import (
 	"maps"
 	"os"
 	"reflect"
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/BurntSushi/toml"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
@@ -37,9 +37,10 @@ import (
 // an entry can name one finding by its identity:
 //
 //	finding = "LIN/not-linearizable: put answered too much"
+//	version = 2                # of that name, as the campaign prints it
+//	rate = "4/60"              # optional: a store accepts the finding in so many runs
 //
-// It covers no other finding. The identity of an earlier version covers the findings that had it, unless the
-// entry has exact = true.
+// It covers no other finding. Without a version, it also covers the findings that had its name in an earlier release.
 type Known struct{ entries []KnownEntry }
 
 // readsDetails reports whether an entry looks at the text of violations. k may be nil.
@@ -59,7 +60,9 @@ type KnownEntry struct {
 	Expires time.Time // end of the entry's validity; zero: none
 	Place   string    // source of the entry: "known.toml:12", "--ignore ES"
 	Finding string    // identity of the violation; "": any of Rule
-	Exact   bool      // Finding does not cover the findings that had this identity in an earlier version
+	Exact   bool      // Finding does not cover the findings that had this identity in the first releases
+	Version int       // of the name in Finding, which then covers no other finding; 0 for an entry of an earlier release
+	Rate    sim.Ratio // of runs in which a store accepts the finding; zero: as many as with earlier builds
 }
 
 // KnownUse counts how often an entry matched in a campaign.
@@ -116,7 +119,8 @@ func CheckRule(cat *scenarios.Catalogue, rule string) error {
 	if err := checkForm(rule); err != nil {
 		return err
 	}
-	some := slices.ContainsFunc(builtinRules(), func(r checker.Rule) bool { return isAbout(rule, r.Signature()) })
+	some := slices.ContainsFunc(builtinRules(), func(r checker.Rule) bool { return names.IsAbout(rule, r.Signature()) })
+	some = some || rule == names.RuleMissingSync
 	if _, ok := checker.RuleOf(rule); ok || some || !strings.Contains(rule, "/") || cat != nil && hasOwnRules(cat) {
 		return nil
 	}
@@ -280,6 +284,19 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 				return e, key, fmt.Errorf("%s: must be true or false, without quotes", key)
 			}
 			e.Exact = exact
+		case "version":
+			version, _ := value.(int64)
+			if version < names.FirstInEntries || version > names.Version {
+				return e, key, fmt.Errorf("version = %v: must be %d, as the campaign prints it; a higher one needs a newer simrun", value, names.Version)
+			}
+			e.Version = int(version)
+		case "rate":
+			hits, runs, _ := strings.Cut(strings.ReplaceAll(text, " ", ""), "/")
+			e.Rate.Num, _ = strconv.ParseUint(hits, 10, 64) // 0 is refused
+			e.Rate.Den, _ = strconv.ParseUint(runs, 10, 64)
+			if e.Rate.Num == 0 || e.Rate.Num > e.Rate.Den {
+				return e, key, fmt.Errorf(`rate = %v: must be failing runs and all runs in quotes, like "56/60"`, value)
+			}
 		case "expires":
 			day, ok := value.(time.Time)
 			if isText {
@@ -291,7 +308,7 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 			}
 			e.Expires = time.Date(day.Year(), day.Month(), day.Day()+1, 0, 0, 0, 0, time.UTC)
 		default:
-			return e, key, fmt.Errorf("unknown key %q%s: an entry has finding or rule, reason, and maybe exact, scenario, detail, with and expires", key, didYouMean(name))
+			return e, key, fmt.Errorf("unknown key %q%s: an entry has finding or rule, reason, and maybe version, rate, exact, scenario, detail, with and expires", key, didYouMean(name))
 		}
 	}
 	if e.Finding != "" {
@@ -306,6 +323,9 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 	}
 	if e.Exact && e.Finding == "" {
 		return e, written["exact"], errors.New("exact needs the key finding in place of rule")
+	}
+	if e.Version > 0 && e.Finding == "" {
+		return e, written["version"], errors.New("version needs the key finding in place of rule")
 	}
 	if e.Reason == "" {
 		return e, "", errors.New("the entry has no reason: say why the violation is known")
@@ -355,10 +375,10 @@ func (e *KnownEntry) nameFinding(cat *scenarios.Catalogue) error {
 		return err
 	}
 	rule = checker.CurrentSignature(rule)
-	if e.Rule != "" && !isAbout(checker.CurrentSignature(e.Rule), rule) {
+	if e.Rule != "" && !names.IsAbout(checker.CurrentSignature(e.Rule), rule) {
 		return fmt.Errorf("the finding is of the rule %s, but the entry has rule = %q: delete the line with the rule", rule, e.Rule)
 	}
-	e.Rule, e.Finding = rule, asListed(strings.Join(strings.Fields(rule+": "+mark), " "))
+	e.Rule, e.Finding = rule, names.Listed(strings.Join(strings.Fields(rule+": "+mark), " "))
 	if strings.TrimSpace(mark) == "" {
 		e.Finding = rule
 	}
@@ -367,7 +387,7 @@ func (e *KnownEntry) nameFinding(cat *scenarios.Catalogue) error {
 
 // didYouMean suggests the key that was probably meant by a misspelt one.
 func didYouMean(key string) string {
-	if near := sim.Nearest(key, []string{"rule", "scenario", "reason", "expires", "detail", "with", "finding", "exact"}); near != "" {
+	if near := sim.Nearest(key, []string{"rule", "scenario", "reason", "expires", "detail", "with", "finding", "exact", "version", "rate"}); near != "" {
 		return fmt.Sprintf(" (did you mean %q?)", near)
 	}
 	return ""
@@ -400,60 +420,16 @@ func (e *KnownEntry) Matches(scenario string, v checker.Violation) bool {
 	if e.Scenario != "" && e.Scenario != scenario || !strings.Contains(v.Detail, e.Detail) {
 		return false
 	}
-	isNamed := e.Finding == "" || e.names(v) || e.namesFormer(v)
-	return isAbout(e.Rule, v.Signature()) && isNamed || e.namesEarlier(v)
+	return e.named().Covers(v)
 }
 
-// namesEarlier reports whether the entry covered a violation under its earlier identity.
-func (e *KnownEntry) namesEarlier(v checker.Violation) bool {
-	signature, _ := checker.SplitIdentity(v.Earlier)
-	return v.Earlier != "" && isAbout(e.Rule, signature) && (e.Finding == "" || e.Finding == asListed(v.Earlier))
-}
-
-// namesFormer reports whether the entry has the identity that an earlier version gave to a violation. That of a
-// standstill does not count: it is still in use, for a standstill of another sort.
-func (e *KnownEntry) namesFormer(v checker.Violation) bool {
-	if e.Exact {
-		return false
-	}
-	return e.Finding == v.Former && v.Property != checker.Liveness || e.Finding == v.Previous || e.namesWithInput(v)
-}
-
-// namesWithInput reports whether the entry has a former identity of a failure of testing/quick, with the words of its input.
-// All seeds then had the same input.
-func (e *KnownEntry) namesWithInput(v checker.Violation) bool {
-	const quickError = "failed on input"
-	before, rest, ok := strings.Cut(e.Finding, quickError)
-	if !ok || v.Property != checker.Test || !strings.Contains(v.Detail, ": "+quickError) {
-		return false
-	}
-	for !v.HasIdentity(before + quickError + rest) {
-		m := wordOfInput.FindStringSubmatch(rest)
-		if m == nil || m[1] != "" && !strings.Contains(v.Detail, m[1]) {
-			return false
-		}
-		rest = rest[len(m[0]):]
-	}
-	return true
-}
-
-// wordOfInput matches a value, or a part of a random string. Any other word is its group, and must be the name of a type.
-var wordOfInput = regexp.MustCompile(`^ (?:true\b|false\b|nil\b|[^ ,]*[^[:ascii:]][^ ,]*|([^ ,]+))`)
-
-// names reports whether the entry has the identity of a violation.
-func (e *KnownEntry) names(v checker.Violation) bool { return e.Finding == asListed(v.Identity()) }
-
-// asListed returns an identity as an entry has it: as reports print it, and with single spaces.
-func asListed(identity string) string {
-	return strings.Join(strings.Fields(sim.Printable(identity)), " ")
+func (e *KnownEntry) named() names.Entry {
+	return names.Entry{Rule: e.Rule, Finding: e.Finding, Exact: e.Exact, Version: e.Version}
 }
 
 // follows reports whether one of these known violations allows the entry to apply. See With.
 func (e *KnownEntry) follows(known []checker.Violation) bool {
-	return e.With == "" || slices.ContainsFunc(known, func(v checker.Violation) bool {
-		earlier, _ := checker.SplitIdentity(cmp.Or(v.Earlier, v.Identity()))
-		return isAbout(e.With, v.Signature()) || isAbout(e.With, earlier)
-	})
+	return e.With == "" || slices.ContainsFunc(known, names.Entry{Rule: e.With}.Covers)
 }
 
 // covers reports whether the entry applies to a violation in a run with these known violations.
@@ -466,16 +442,6 @@ func (e *KnownEntry) covers(scenario string, v checker.Violation, known []checke
 
 // isBefore reports whether a run broke the rule of a before that of b.
 func isBefore(a, b checker.Violation) bool { return a.Step-1 < b.Step-1 } // 0 is the end of the run
-
-// isAbout reports whether a name includes a signature. The name is a property ("ES"), a signature,
-// or a pattern ("CRASH/panic-*").
-func isAbout(name, signature string) bool {
-	if prefix, many := strings.CutSuffix(name, "*"); many {
-		return strings.HasPrefix(signature, prefix)
-	}
-	property, _, _ := strings.Cut(signature, "/")
-	return name == signature || name == property
-}
 
 // holds reports whether the entry is valid at a time.
 func (e *KnownEntry) holds(now time.Time) bool { return e.Expires.IsZero() || now.Before(e.Expires) }
@@ -495,6 +461,7 @@ func (k *Known) Accept(scenario string, res *scenarios.Result, now time.Time) {
 	accept(false)
 	known = slices.Clone(res.Known)
 	accept(true)
+	k.weighTrials(scenario, res, now)
 
 	// Known wrong answers can make a history so hard that its search gives up. If the entries would
 	// also accept that the history is not linearizable, the search can find nothing new. That does not
@@ -505,6 +472,29 @@ func (k *Known) Accept(scenario string, res *scenarios.Result, now time.Time) {
 		return e.holds(now) && e.Matches(scenario, hard) && e.follows(known)
 	}) {
 		res.AcceptUndecided()
+	}
+}
+
+// weighTrials follows the removal of the known violations. An entry for a missing sync covers a run only if that shows nothing
+// new once the call is durable. Entries of earlier releases keep their runs green, so for them the trials do not count.
+func (k *Known) weighTrials(scenario string, res *scenarios.Result, now time.Time) {
+	needsTrials := false
+	for _, v := range res.Known {
+		hasOlderEntry := slices.ContainsFunc(k.entries, func(e KnownEntry) bool {
+			return !e.named().IsNarrow() && e.Rule != names.RuleMissingSync && e.holds(now) && e.covers(scenario, v, res.Known)
+		})
+		needsTrials = needsTrials || !hasOlderEntry && !v.MissingSync.InTrial
+		if v.MissingSync.IsUnchecked && !hasOlderEntry {
+			res.Unfinished, res.Undecided = true, "the run has no verdict once this call is durable: "+names.Of(v)
+		}
+	}
+	if len(res.Known) > 0 && !needsTrials {
+		known := res.Known
+		res.Accept(func(v checker.Violation) bool { return v.MissingSync.InTrial })
+		res.Known = known
+	}
+	if res.Unfinished && res.Verdict == scenarios.Pass {
+		res.Verdict = scenarios.Inconclusive
 	}
 }
 

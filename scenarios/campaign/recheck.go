@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 )
@@ -89,7 +90,16 @@ func (r *Replayed) SimilarRun() *shrink.Result {
 // CountSimilar sets the share of similar runs of the result of a search, if its scenario has such runs. c gives the catalogue,
 // the workers and the most runs. If the count fails, or ctx is done, the runs until then count.
 func CountSimilar(ctx context.Context, c shrink.Config, r *shrink.Result) {
-	if c.Case, c.Signature, c.Identity = r.Case, r.Signature, r.Identity; shrink.Reseeds(c.Catalogue, c.Case.Scenario) {
+	c.Case, c.Signature, c.Identity = r.Case, r.Signature, r.Identity
+	if names.IsMissingSync(r.Identity) { // similar runs follow the symptom
+		res, err := Guarded(c.Catalogue, r.Case, scenarios.RunOptions{Stop: untilDone{ctx}, NoRemarks: true}, 0)
+		if err != nil || !has(res, r.Identity) {
+			return
+		}
+		v, _ := namedAfter(res, r.Identity).Primary()
+		c.Signature, c.Identity = v.Signature(), v.Identity()
+	}
+	if shrink.Reseeds(c.Catalogue, c.Case.Scenario) {
 		r.Similar, _ = protect(func() (scenarios.Share, error) { return shrink.CountSimilar(ctx, c) })
 	}
 }

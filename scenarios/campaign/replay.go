@@ -7,6 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/names"
 	"raftsim/internal/run/recordfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
@@ -222,20 +223,13 @@ func outcome(want scenarios.Expect, res *scenarios.Result, missed int) Outcome {
 // broke reports whether a run broke the rule that a seed file names. This need not be the run's
 // first rule: a file that was written with a known violation names the next one.
 func broke(res *scenarios.Result, signature string) bool {
-	// In the notation of seed files.
-	same := func(now string) bool { return checker.SameSignature(signature, sim.Printable(now)) }
-	return same(res.Signature) || slices.ContainsFunc(res.Violations, func(v checker.Violation) bool {
-		previous, _ := checker.SplitIdentity(v.Previous) // the panic of a spec was a failure of its suite
-		earlier, _ := checker.SplitIdentity(v.Earlier)
-		return slices.ContainsFunc([]string{v.Signature(), previous, earlier}, func(one string) bool { return one != "" && same(one) })
-	})
+	isFirst := checker.SameSignature(signature, sim.Printable(res.Signature))
+	return isFirst || slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return names.Breaks(v, signature) })
 }
 
 // has reports whether a run has the finding that a seed file names. It is true if the file names none.
 func has(res *scenarios.Result, identity string) bool {
-	return identity == "" || slices.ContainsFunc(res.Violations, func(v checker.Violation) bool {
-		return sim.Printable(v.Identity()) == identity || v.HasIdentity(identity)
-	})
+	return identity == "" || slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return names.Has(v, identity) })
 }
 
 // Read reads a seed file. Its errors name the file, and the line if possible.

@@ -6,11 +6,13 @@ import (
 	"errors"
 	"math"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
@@ -49,6 +51,9 @@ func (c *Config) CountsRuns(scenario string) bool {
 
 // canShrink reports whether a finding can be shrunk: its run must be deterministic and must end.
 func (s *shrinker) canShrink(k Kept) bool {
+	if v, _ := k.Result.Primary(); v.MissingSync.InTrial { // the tries of a search make no trials
+		return false
+	}
 	return s != nil && k.File != "" && k.Problem == nil && k.Signature != signatureOfHang && (s.config.Shrink > 0 || s.config.CountsRuns(k.Scenario))
 }
 
@@ -92,7 +97,7 @@ func (s *shrinker) shrink(k Kept) Kept {
 		return k
 	}
 	write := func(found []*shrink.Result) {
-		if len(found) > 0 {
+		if found = s.withCause(config.Catalogue, k, found); len(found) > 0 {
 			found[len(found)-1] = count(found[len(found)-1])
 			k.Small, k.Shrunk, k.Unkept = writeBeside(config.Catalogue, found, k.File, c.hints(found[0].Case.Scenario), c.Hang)
 		}
@@ -104,6 +109,23 @@ func (s *shrinker) shrink(k Kept) Kept {
 	}
 	k.CutShort = k.Shrunk == nil || !k.Shrunk.Whole
 	return k
+}
+
+// withCause drops the smallest cases of a search until one has the cause of its finding. The search follows only the symptom,
+// which another missing sync can share.
+func (s *shrinker) withCause(cat *scenarios.Catalogue, k Kept, found []*shrink.Result) []*shrink.Result {
+	const mostTries = 3
+	if !names.IsMissingSync(k.Identity) {
+		return found
+	}
+	for tries := 0; tries < mostTries && len(found) > 0; tries++ {
+		last := found[len(found)-1]
+		if res, err := Record(cat, last.Case, s.config.Hang); err == nil && has(res, k.Identity) {
+			return found
+		}
+		found = slices.DeleteFunc(found, func(r *shrink.Result) bool { return r.Case == last.Case })
+	}
+	return nil
 }
 
 // limited returns the configuration of a search without its case, and a context that ends it. A search that counts
@@ -186,7 +208,7 @@ func (s *shrinker) fromSeed(ctx context.Context, config shrink.Config, k Kept) (
 	}
 	if k.isBehind || k.isAlone {
 		made = k.Written.Case
-	} else {
+	} else if !names.IsMissingSync(k.Identity) {
 		config.Identity = "" // the first violation of the rule that is not known
 	}
 	return smallest(ctx, s.of(config, made), s.config.Set, s.config.Hang)

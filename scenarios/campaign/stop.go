@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 )
 
@@ -48,8 +49,8 @@ func (t *team) endsAtOnce(scenario string) bool {
 }
 
 // stopsAt reports whether one of the properties and rules of Config.StopAt covers a signature.
-func stopsAt(names []string, signature string) bool {
-	return slices.Contains(names, "violation") || slices.ContainsFunc(names, func(name string) bool { return isAbout(checker.CurrentSignature(name), signature) })
+func stopsAt(rules []string, signature string) bool {
+	return slices.Contains(rules, "violation") || slices.ContainsFunc(rules, func(name string) bool { return names.IsAbout(checker.CurrentSignature(name), signature) })
 }
 
 // StoppedBy returns the rule that has ended a campaign with this Config.StopAt, or nil. Another rule may name that run.

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/report/sentences"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -104,10 +105,14 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	p := &page{Writer: w, TextOptions: o, places: make(map[string]string)}
 	p.head("What broke")
 	broken := e.Violation
-	broken.Detail = e.headline(p)
+	broken.Detail, broken.MissingSync = e.headline(p), checker.MissingSync{}
 	p.paragraph("  ", campaign.ViolationLine(broken))
 	if broken.Limitations != "" {
 		p.block(func(w io.Writer) { fmt.Fprint(w, broken.Notes("  ")) }) // a note can have a flag to copy, so it keeps one line
+	}
+	if cause := names.Cause(e.Violation); cause != "" {
+		p.head("The cause")
+		p.paragraph("  ", cause)
 	}
 	if e.LeftOut != "" {
 		p.head("The record is not whole")

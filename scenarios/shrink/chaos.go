@@ -21,6 +21,7 @@ const (
 // bug is not in them.
 func (s *search) fewestInChaos() {
 	s.cutAtViolation()
+	s.onlyEvidence()
 	s.tryWithout(s.faults())
 	s.fewerPhases()
 	s.onlyLastTerms()
@@ -33,6 +34,7 @@ func (s *search) fewestInChaos() {
 	s.deletePieces(longPatience, s.fewRunsLeft)
 	s.deleteSingles(s.faults())
 	s.tryFewerServers(3)
+	s.onlyEvidence()
 	s.simplerFaults()
 	s.atMost(optionRuns, s.plainerOptions)
 	s.defaultOptions()
@@ -113,6 +115,24 @@ func (s *search) tryWithout(gone []sim.Key) {
 	if len(gone) > 0 && !s.try(withoutKeys(s.pinned(), gone)) {
 		s.failed = append(s.failed, gone)
 	}
+}
+
+// onlyEvidence tries the faults with only the operations that the violation names.
+func (s *search) onlyEvidence() {
+	c, named := s.pinned(), s.course.evidence[s.course.violation.Identity()]
+	isBulk := func(d sim.Disturbance) bool { return d.Key.Purpose() == s.course.bulk }
+	hasMore := s.size(c).Operations > len(named) || slices.ContainsFunc(c.Overrides, isBulk)
+	if len(named) == 0 || !hasMore {
+		return
+	}
+	c.Overrides = slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return isBulk(d) || s.is(d, sim.ClassOperation) })
+	for _, d := range named {
+		if d.Value.At < int64(c.Options.Run.Window) { // the final reads need no lines
+			c.Overrides = append(c.Overrides, d)
+		}
+	}
+	sim.SortDisturbances(c.Overrides)
+	s.try(c)
 }
 
 func withoutKeys(from *scenarios.Case, gone []sim.Key) *scenarios.Case {

@@ -17,8 +17,10 @@ type course struct {
 	struck     times      // the faults
 	steps      []sim.Time // of each step
 	violation  checker.Violation
-	latest     map[sim.Key]anchor // by series: that of its last subject
-	anchors    map[sim.Key]anchor // of the faults without a time of their own
+	latest     map[sim.Key]anchor           // by series: that of its last subject
+	anchors    map[sim.Key]anchor           // of the faults without a time of their own
+	evidence   map[string][]sim.Disturbance // by identity: the operations that its first violation names
+	bulk       sim.Purpose                  // of the faults that make further operations
 	follower
 }
 
@@ -47,6 +49,16 @@ func (c *course) Asked(k sim.Key, at sim.Time, _ uint64) {
 
 // Triggered is called by a world in which a cue ends the pause of an operation.
 func (c *course) Triggered(k sim.Key, at sim.Time) { c.triggered[k] = at }
+
+// Evidence is called for each violation by a world that can write the operations which it names as lines.
+func (c *course) Evidence(identity string, operations []sim.Disturbance, bulk sim.Purpose) {
+	if c.evidence == nil {
+		c.evidence, c.bulk = map[string][]sim.Disturbance{}, bulk
+	}
+	if c.evidence[identity] == nil {
+		c.evidence[identity] = operations
+	}
+}
 
 // Step implements sim.Tracer.
 func (c *course) Step(_ uint64, ev sim.Event, _ []byte, _ uint64) { c.steps = append(c.steps, ev.At) }

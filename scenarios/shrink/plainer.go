@@ -103,6 +103,9 @@ func (s *search) simplerFaults() {
 			cases = append(cases, c)
 		}
 		if s.try(cases...) { // the fault may have needed another one as its cue
+			if d.Key.Purpose() == s.course.bulk { // half as many writes may still be too many
+				asked = asked[:len(asked)-1]
+			}
 			faults := s.faults()
 			s.failed = slices.DeleteFunc(s.failed, func(piece []sim.Key) bool {
 				return slices.ContainsFunc(piece, func(key sim.Key) bool { return slices.Contains(faults, key) })

@@ -297,7 +297,7 @@ func (s *search) begin() error {
 	if s.signature == "" || at < 0 {
 		return ErrPasses
 	}
-	s.identity, s.earlier = res.Violations[at].Identity(), rulesBefore(res, at)
+	s.signature, s.identity, s.earlier = res.Violations[at].Signature(), res.Violations[at].Identity(), rulesBefore(res, at)
 	if s.until = s.identity; slices.ContainsFunc(res.Violations[:at], func(v checker.Violation) bool { return v.Identity() == s.identity || v.Signature() == s.identity }) {
 		s.until = "" // a known violation would end the run too early
 	}

@@ -17,6 +17,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -151,8 +152,7 @@ func (s *similar) run(worker int, r *similarRun) {
 		r.other = &v
 	}
 	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool {
-		isNamed := c.Identity == "" || sim.Printable(v.Identity()) == c.Identity
-		return v.Signature() == c.Signature && isNamed || v.HasIdentity(c.Identity)
+		return c.Identity == "" && v.Signature() == c.Signature || names.Has(v, c.Identity)
 	}); at >= 0 {
 		r.shown = &res.Violations[at]
 	}

@@ -94,6 +94,7 @@ type Config struct {
 	Until     string // signature of the violation that ends the run; "" for no such end
 	Similar   bool   // see scenarios.RunOptions
 	NoRemarks bool   // the same
+	NoCauses  bool   // the same
 	// BeginRemarkRun is that of scenarios.RunObserver, or nil.
 	BeginRemarkRun func() bool
 	Expected       ViolationSet // the same

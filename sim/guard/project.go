@@ -119,6 +119,7 @@ var table = []room{
 	{name: "sim/disk", floor: 1, deterministic: true, imports: []string{"sim", "raft/vfs"}},
 	{name: "scenarios/record", floor: 1, deterministic: true, imports: []string{"sim", "checker", "internal/run/kind"}},
 	{name: "internal/run/machinecopy", floor: 4, imports: []string{"sim", "scenarios/record", "internal/run/kind"}},
+	{name: "internal/check/names", floor: 1, imports: []string{"sim", "checker", "internal/crash/panicstack"}},
 	{name: "internal/report/faultname", floor: 1, imports: []string{"sim"}},
 
 	{name: "raft/storage", floor: 2, deterministic: true, imports: []string{"raft", "raft/vfs"}},
@@ -159,7 +160,7 @@ var table = []room{
 	{name: "internal/command/subject", floor: 6, imports: []string{"sim", "internal/bundle", "internal/check/evidence", "internal/report/status", "internal/report/summary", "scenarios", "scenarios/campaign", "scenarios/record"}},
 	{name: "internal/run/recordfile scenarios/measure scenarios/shrink scenarios/likelihood scenarios/mutants/results", floor: 6, below: 6},
 	{name: "internal/command/cifiles", floor: 6, imports: []string{"scenarios/campaign"}},
-	{name: "internal/store", floor: 6, imports: []string{"internal/run/behaviour", "internal/check/evidence", "internal/crash/fingerprint"}},
+	{name: "internal/store", floor: 6, imports: []string{"internal/run/behaviour", "internal/check/evidence", "internal/check/names", "internal/crash/fingerprint"}},
 	{name: "internal/store/plaindata", floor: 6},
 	{name: "internal/store/night", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign", "scenarios/explain", "scenarios/shrink"}},
 	{name: "scenarios/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/campaign"}},
@@ -219,7 +220,7 @@ var table = []room{
 	{name: "internal/servers/nemesis", floor: 6, below: 5, imports: []string{
 		"internal/servers/clusterfile", "internal/servers/workload", "internal/engine/linux/...", "internal/engine/native", "scenarios",
 	}},
-	{name: "internal/servers/defects", floor: 6, imports: []string{"checker", "internal/engine/build", "internal/engine/program"}},
+	{name: "internal/servers/defects", floor: 6, imports: []string{"checker", "internal/check/names", "internal/engine/build", "internal/engine/program"}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{"internal/servers/...", "internal/crash/...", "internal/bundle", "internal/store/plaindata"}},
 	{name: "internal/gotest", floor: 6, below: 6, imports: []string{"internal/crash/...", "internal/bundle"}},
 

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftsim/internal/report/summary"
@@ -27,6 +28,7 @@ func (a *app) addBriefNotes(sum *summary.Summary, s *campaign.Summary, silent si
 	if len(warnings) > 0 {
 		warnings[0] = warning + " " + warnings[0]
 	}
+	sum.Known = knownFindings(s)
 	for _, line := range []briefLine{briefKnown(s, f.night), warnings} {
 		if len(line) > 0 {
 			sum.Lines = append(sum.Lines, strings.Join(line, "; "))
@@ -70,25 +72,33 @@ func (l *briefLine) count(title string, n uint64, noun string) {
 	}
 }
 
-// briefKnown names the known findings, and the entries that need a look.
-func briefKnown(s *campaign.Summary, night *storedCampaign) (line briefLine) {
-	var findings, broad, expired, unused []string
-	for i, u := range s.Known {
-		hidden := s.HiddenBy(i)
-		for _, f := range hidden {
-			findings = appendNew(findings, sim.Printable(f.Identity))
+// knownFindings adds up the runs of each finding that entries cover.
+func knownFindings(s *campaign.Summary) (all []summary.Known) {
+	for _, h := range s.Hidden {
+		name := sim.Printable(h.Identity)
+		at := slices.IndexFunc(all, func(k summary.Known) bool { return k.Name == name })
+		if at < 0 {
+			at, all = len(all), append(all, summary.Known{Name: name, Tried: s.Runs})
 		}
+		all[at].Runs += h.Count
+	}
+	return all
+}
+
+// briefKnown names the entries that need a look.
+func briefKnown(s *campaign.Summary, night *storedCampaign) (line briefLine) {
+	var broad, expired, unused []string
+	for i, u := range s.Known {
 		switch {
 		case u.Tried == 0:
 		case u.Expired:
 			expired = append(expired, u.Place)
 		case u.Runs == 0:
 			unused = append(unused, u.Place)
-		case isBroad(u, hidden):
+		case isBroad(u, s.HiddenBy(i)):
 			broad = append(broad, u.Place)
 		}
 	}
-	line.name("known, not counted", findings)
 	line.count("hidden, but new or back again", uint64(len(night.hiddenNotes(s))), "finding")
 	line.name("broad entries", broad)
 	line.name("expired entries", expired)

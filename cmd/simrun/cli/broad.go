@@ -73,5 +73,5 @@ func writeOlderName(w io.Writer, u campaign.KnownUse, hidden []campaign.Finding)
 	}
 	var line briefLine
 	line.name(u.Place+" also covers, through an older name", others)
-	wrap(w, "", "  ", line[0]+". With exact = true, it does not.")
+	wrap(w, "", "  ", line[0]+".")
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/run/origin"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -324,7 +325,7 @@ func findingOf(res *scenarios.Result, recorded scenarios.Expect) string {
 // violationOf returns the first violation with the recorded identity, or else the first of the recorded rule.
 func violationOf(res *scenarios.Result, recorded scenarios.Expect) (checker.Violation, bool) {
 	at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool {
-		return sim.Printable(v.Identity()) == recorded.Identity || v.HasIdentity(recorded.Identity)
+		return names.Has(v, recorded.Identity)
 	})
 	if at < 0 {
 		rule := checker.CurrentSignature(recorded.Signature)

@@ -90,6 +90,8 @@ type Violation struct {
 	Node      uint64 `json:"node"`
 	Detail    string `json:"detail"`
 	Identity  string `json:"identity,omitempty"` // the signature, and what tells the violation from others of its rule
+	// MissingSync is the cause, if an experiment has found one.
+	MissingSync checker.MissingSync `json:"missing_sync,omitzero"`
 	// Limitations is checker.Violation.Limitations.
 	Limitations string `json:"limitations,omitempty"`
 }
@@ -365,7 +367,7 @@ func runReport(c *scenarios.Case, res *scenarios.Result, counters []campaign.Cou
 
 func violation(v checker.Violation) Violation {
 	return Violation{Property: v.Property.Name(), Signature: v.Signature(), Step: v.Step, AtNS: v.At, Node: v.Node, Detail: v.Detail, Identity: v.Identity(),
-		Limitations: v.Limitations}
+		MissingSync: v.MissingSync, Limitations: v.Limitations}
 }
 
 func countMap(counters []campaign.Counter) map[string]uint64 {

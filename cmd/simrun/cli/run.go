@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -247,10 +248,10 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 	wrap(w, "  ", "  ", campaign.ViolationLine(primary))
 	fmt.Fprint(w, primary.Notes("  "))
 	var others []string
-	for _, v := range campaign.Others(res.Violations, primary.Identity()) {
+	for _, v := range campaign.Others(res.Violations, names.Of(primary)) {
 		name := v.Signature()
 		if res.InOrder || name == primary.Signature() || slices.Contains(others, name) { // a further finding of that rule
-			name = sim.Printable(v.Identity())
+			name = sim.Printable(names.Of(v))
 		}
 		if others = append(others, name); a.verbose {
 			wrap(w, "  also: ", "    ", campaign.ViolationLine(v))
@@ -263,8 +264,8 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 		}
 		wrap(w, label, "    ", list(others))
 	}
-	if primary.Mark != "" {
-		wrap(w, "  finding: ", "    ", sim.Printable(primary.Identity()))
+	if name := names.Of(primary); name != primary.Signature() {
+		wrap(w, "  finding: ", "    ", sim.Printable(name))
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
@@ -274,7 +275,7 @@ func (a *app) findingToKeep(path string, file *scenarios.SeedFile, res *scenario
 		return ""
 	}
 	v, ok := violationOf(res, file.Expect)
-	if ok && sim.Printable(v.Identity()) != file.Expect.Identity && !v.HasIdentity(file.Expect.Identity) {
+	if ok && !names.Has(v, file.Expect.Identity) {
 		wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: the run does not show %q any more; this is about %q", path, file.Expect.Identity, v.Identity()))
 	} else if ok {
 		return v.Identity()

@@ -24,6 +24,33 @@ func (g *Goroutine) Blocker() Frame {
 	return slices.MinFunc(path[slices.Index(path, g):], byPlace).Stack.Own()
 }
 
+// LastHold follows the holders like Blocker. It returns the function in which the last one has taken its lock, and the one in
+// which it waits. That is "" if it has ended, and both are "" if the holder is unknown.
+func (g *Goroutine) LastHold() (took, waits string) {
+	var path []*Goroutine
+	for g != nil && len(g.holds) > 0 && !slices.Contains(path, g) {
+		h := g.worstHold()
+		path, took, g = append(path, g), h.stack.Own().Name(), h.by
+	}
+	if g == nil || took == "" {
+		return took, ""
+	}
+	return took, g.Stack.Own().Name()
+}
+
+// Functions returns those in which the goroutines of a cycle wait, and have taken their locks.
+func (c Cycle) Functions() (all []string) {
+	for _, g := range c {
+		all = append(all, g.Stack.Own().Name())
+		for _, h := range g.holds {
+			if slices.Contains(c, h.by) {
+				all = append(all, h.stack.Own().Name())
+			}
+		}
+	}
+	return all
+}
+
 // worstHold prefers a reader that is stuck.
 func (g *Goroutine) worstHold() hold {
 	isStuck := func(h hold) bool { return h.by == nil || h.by.Leaked || h.by.WaitsForLock() }

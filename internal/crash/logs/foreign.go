@@ -98,6 +98,15 @@ func ReportedSignal(output string) (name, before string) {
 	return "", output
 }
 
+// FaultCrash returns the crash by a fault with a signal, or nil for another signal. frames is the stack at the fault.
+func FaultCrash(number int, frames string) *Panic {
+	name := crashSignals[number]
+	if name == "" {
+		return nil
+	}
+	return &Panic{Text: name, Mark: withPlace(name, frames), Stack: "goroutine 0 [at the fault]:\n" + frames, ofRuntime: true}
+}
+
 // SignalCrash returns the crash of a foreign program by a signal, or nil. number is the signal that has ended it, or 0.
 // Only an abort is on purpose, so only then does the log explain it.
 func SignalCrash(number int, output string, age func(later int) time.Duration, timeout time.Duration) *Panic {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
@@ -67,7 +68,9 @@ func (b *bug) mayHave(identity string) bool {
 
 // mayShowIn reports whether a run has a violation with the rule and the mark of a sign.
 func (b *bug) mayShowIn(r *trial) bool {
-	return slices.ContainsFunc(r.violations, func(v checker.Violation) bool { return b.mayHave(v.Identity()) || b.mayHave(v.Earlier) })
+	return slices.ContainsFunc(r.violations, func(v checker.Violation) bool {
+		return slices.ContainsFunc(names.Symptoms(v, names.Commit57fe1b96), b.mayHave)
+	})
 }
 
 func (s sign) fitsIdentity(identity string) bool {
@@ -86,7 +89,7 @@ func firstFit(signs []sign, r *trial, violations []checker.Violation) (identity,
 	for _, s := range signs {
 		for server := 1; server <= r.servers; server++ {
 			at := slices.IndexFunc(violations, func(v checker.Violation) bool {
-				return (s.fitsIdentity(v.Identity()) || s.fitsIdentity(v.Earlier)) && s.Detail.matcher(server)(v.Detail)
+				return slices.ContainsFunc(names.Symptoms(v, names.Commit57fe1b96), s.fitsIdentity) && s.Detail.matcher(server)(v.Detail)
 			})
 			if at < 0 {
 				continue
@@ -129,7 +132,9 @@ func (s sign) lacksIn(events []string, server int) string {
 func (s sign) lacksCause(r *trial, server int) (string, error) {
 	breaks := func(until sim.Time) (bool, error) {
 		cut, err := r.withFaultsBefore(until)
-		return err == nil && slices.ContainsFunc(cut.violations, func(v checker.Violation) bool { return s.fitsIdentity(v.Identity()) }), err
+		return err == nil && slices.ContainsFunc(cut.violations, func(v checker.Violation) bool {
+			return slices.ContainsFunc(names.Symptoms(v, names.CommitA7cda2a8), s.fitsIdentity)
+		}), err
 	}
 	matches := s.Cause.matcher(server)
 	for i, line := range r.events {

@@ -150,6 +150,7 @@ func (s *subject) run(c *scenarios.Case, o scenarios.RunOptions) (*trial, error)
 	if s.runner == nil {
 		s.runner = scenarios.NewRunner(s.catalogue)
 	}
+	o.NoCauses = true // signs describe symptoms
 	result, err := campaign.GuardedBy(s.runner, c, o, hang)
 	if err != nil {
 		s.runner = nil
@@ -213,7 +214,9 @@ func (r *trial) differs() error {
 func trialOf(rec *record.Record) *trial {
 	r := &trial{digest: rec.Digest, inconclusive: rec.Verdict == scenarios.Inconclusive.String(), servers: rec.Servers, record: rec}
 	for _, f := range rec.Findings {
-		r.violations = append(r.violations, f.Violation)
+		if !f.MissingSync.InTrial {
+			r.violations = append(r.violations, f.Violation)
+		}
 	}
 	return r
 }

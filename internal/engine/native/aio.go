@@ -147,7 +147,7 @@ func (p *Process) takeAIOEvents(c *call, a *aioContext) int64 {
 	var words []int64
 	for _, e := range a.events[:count] {
 		words = append(words, e.data, e.request, e.result, 0)
-		p.noteResult(c.Caller, e.result)
+		p.noteResult(c, e.result)
 	}
 	p.putWords(to, words...)
 	a.events = a.events[count:]

@@ -132,8 +132,8 @@ func (p *Process) tellAboutC(c *call) int64 {
 }
 
 // callersInC returns the return addresses of the thread that makes the current call, for symbols.Table. It returns nil for Go code.
-func (p *Process) callersInC() (addresses []uint64) {
-	read := func(at uint64) uint64 { return le.Uint64(p.peek(int64(at), 8)) }
+func (p *Process) callersInC() []uint64 {
+	read := p.peekWord
 	goroutine := read(uint64(p.code.goroutineAt))
 	if goroutine == 0 {
 		return nil
@@ -142,13 +142,19 @@ func (p *Process) callersInC() (addresses []uint64) {
 	if thread == 0 {
 		return nil
 	}
-	u := abi.SimUnwinding{PC: read(thread + 8*abi.SimWordPC), SP: read(thread + 8*abi.SimWordSP), BP: read(thread + 8*abi.SimWordBP)}
+	return p.unwind(abi.SimUnwinding{PC: read(thread + 8*abi.SimWordPC), SP: read(thread + 8*abi.SimWordSP), BP: read(thread + 8*abi.SimWordBP)})
+}
+
+func (p *Process) peekWord(at uint64) uint64 { return le.Uint64(p.peek(int64(at), 8)) }
+
+// unwind is callersInC for some registers.
+func (p *Process) unwind(u abi.SimUnwinding) (addresses []uint64) {
 	for range mostFrames / 2 {
 		_, rule, ok := p.frameOfC(u.PC)
 		if ok {
 			addresses = append(addresses, p.code.inTable(u.PC))
 		}
-		if !u.Up(rule, read) {
+		if !u.Up(rule, p.peekWord) {
 			break
 		}
 	}

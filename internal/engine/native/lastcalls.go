@@ -16,6 +16,7 @@ type lastCalls struct {
 	read    FileRead
 	readAt  int64
 	exit    *Stack
+	fault   Fault
 	writing []byte // see noteWrite: the stack of the current call
 
 	addresses []byte // the last result of stackOf
@@ -83,20 +84,34 @@ func (p *Process) noteOpen(f *files.File, flags int) {
 		p.noteRead(FileRead{Inode: file.Inode})
 	}
 	if flags&(linux.O_WRONLY|linux.O_RDWR) != 0 {
-		s := &Stack{binary: p.binary}
-		for address := range slices.Chunk(p.last.writing, 8) {
-			s.addresses = append(s.addresses, le.Uint64(address))
-		}
-		p.config.OpensToWrite(file.Inode, s)
+		p.config.OpensToWrite(file.Inode, p.stackFrom(p.last.writing))
 	}
 }
 
-// noteResult tells which thread gets an error of the disk.
-func (p *Process) noteResult(caller, result int64) {
-	isOfDisk := result == failure(linux.EIO) || result == failure(linux.ENOSPC)
-	if isOfDisk && p.config.Threads != nil {
-		p.config.Threads.GetsDiskError(caller)
+// noteResult tells which thread gets an error of the disk, and from which call. c must have its number, caller and arguments.
+func (p *Process) noteResult(c *call, result int64) {
+	if result != failure(linux.EIO) && result != failure(linux.ENOSPC) {
+		return
 	}
+	if p.config.Threads != nil {
+		p.config.Threads.GetsDiskError(c.Caller)
+	}
+	if p.config.DiskError != nil && p.state != ended && p.config.Alive() {
+		p.config.DiskError(nameOf(c.Number), p.pathIn(c), linux.Errno(-result))
+	}
+}
+
+// pathIn returns the file of a call, or "".
+func (p *Process) pathIn(c *call) string {
+	switch kinds := p.table()[c.Number].kinds; {
+	case strings.Contains(kinds, "s"):
+		return firstPath(p, c)
+	case strings.HasPrefix(nameOf(c.Number), "io_"): // its first argument is no descriptor
+		return ""
+	case nameOf(c.Number) == "msync":
+		return mappedPath(p, c)
+	}
+	return openedPath(p, c)
 }
 
 // Functions returns the names of all calls, from the innermost one on.

@@ -111,6 +111,10 @@ type Config struct {
 	AllWritten func() bool
 	// OpensToWrite gets the callers of each open of a file for writing. It needs Written, and may be nil.
 	OpensToWrite func(inode uint64, calls *Stack)
+	// KnowsCallers lets StackTable.Add work for each write. That costs real time, and does not change the run.
+	KnowsCallers bool
+	// DiskError is called when a call returns EIO or ENOSPC. path is "" if it is unknown. It may be nil.
+	DiskError func(call, path string, errno linux.Errno)
 	// Devices opens a path below /dev that the engine does not know, or returns nil.
 	Devices func(path string) linux.Description
 	// Digest gets each call with its time, arguments, bytes and result.

@@ -241,7 +241,7 @@ func (p *Process) serve(c *call) {
 			result = table[c.Number].serve(p, c)
 		}
 		p.endCall(c, result)
-		p.noteResult(c.Caller, result)
+		p.noteResult(c, result)
 		if result < 0 && p.config.Limited != nil {
 			p.noteFailure(&table[c.Number], c, linux.Errno(-result))
 		}
@@ -368,6 +368,9 @@ func (p *Process) Kill() {
 }
 
 func (p *Process) end(e Exit) int64 {
+	if p.state != ended && e.Err == nil {
+		p.noteHandledFault()
+	}
 	if p.state != ended {
 		p.state, p.exit = ended, e
 		p.storeAll()

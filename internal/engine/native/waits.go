@@ -33,8 +33,9 @@ func (p *Process) wake(caller, kind, result int64) {
 
 // waiter is a call that the file system completes later.
 type waiter struct {
-	caller, result int64
-	done           func(linux.Errno)
+	call   call // without its bytes
+	result int64
+	done   func(linux.Errno)
 }
 
 // await starts something that may return linux.Later. If it succeeds, the call has the given result.
@@ -42,15 +43,15 @@ func (p *Process) await(c *call, result int64, start func(done func(linux.Errno)
 	if len(p.spare) == 0 {
 		w := new(waiter)
 		w.done = func(errno linux.Errno) {
-			p.noteResult(w.caller, failure(errno))
-			p.wake(w.caller, abi.SimReturn, outcome(w.result, errno))
+			p.noteResult(&w.call, failure(errno))
+			p.wake(w.call.Caller, abi.SimReturn, outcome(w.result, errno))
 			p.spare = append(p.spare, w)
 		}
 		p.spare = append(p.spare, w)
 	}
 	w := p.spare[len(p.spare)-1]
 	p.spare = p.spare[:len(p.spare)-1]
-	w.caller, w.result = c.Caller, result
+	w.call, w.result = call{SimCall: c.SimCall}, result
 	errno := start(w.done)
 	if errno != linux.Later {
 		p.spare = append(p.spare, w)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/machinecopy"
 	"raftsim/scenarios/campaign"
@@ -162,6 +163,9 @@ func (r *report) addResult(why *explain.Explanation) {
 		seen = strings.Replace(seen, part, "", 1)
 	}
 	r.add("> "+campaign.Markdown(seen), campaign.Markdown(why.Why))
+	if cause := names.Cause(f.Violation); cause != "" {
+		r.add("## Cause", campaign.Markdown(cause))
+	}
 	stack := strings.Join(why.Stack, "\n")
 	for _, number := range f.Contradicts {
 		e := r.Event(number)

@@ -45,12 +45,13 @@ type Fact struct{ Name, Text string }
 
 const (
 	unlistedWords = "seen before but not listed"
+	grownWords    = "listed, but more frequent"
 	listedWords   = "seen before and listed"
 	goneWords     = "gone with a changed test or client"
 )
 
 // headings has the results of [Finding.heading], in the order of a report.
-var headings = []string{string(store.New), string(store.BackAgain), unlistedWords, listedWords, string(store.NotSeen), goneWords, string(store.Fixed)}
+var headings = []string{string(store.New), string(store.BackAgain), unlistedWords, grownWords, listedWords, string(store.NotSeen), goneWords, string(store.Fixed)}
 
 // heading returns the state of a finding for people.
 func (f *Finding) heading() string {
@@ -59,6 +60,8 @@ func (f *Finding) heading() string {
 		return goneWords
 	case f.State != store.Known:
 		return string(f.State)
+	case f.Growth != nil:
+		return grownWords
 	case f.Counts:
 		return unlistedWords
 	}
@@ -172,6 +175,8 @@ func (f *Finding) brief() string {
 		text += line(" It was gone in night %s.", f.GoneIn.Night)
 	}
 	switch e := f.Entry; {
+	case f.Growth != nil:
+		text += line(" It is %s.", f.Growth)
 	case f.expired != "":
 		text += line(" Its known entry %s has expired.", f.expired)
 	case e == nil && f.State == store.Known:

@@ -13,14 +13,15 @@ import (
 
 // Finding is a finding and its state in the night.
 type Finding struct {
-	Identity string       `json:"identity"`
-	Rule     string       `json:"signature"`
-	State    store.State  `json:"state"`
-	Counts   bool         `json:"counts"`          // it keeps the night from being green
-	Entry    *store.Entry `json:"entry,omitempty"` // that accepted it when it was last seen
-	Detail   string       `json:"detail"`
-	Runs     uint64       `json:"runs"`  // of the night that showed it
-	Tried    uint64       `json:"tried"` // runs of the night in its scenarios
+	Identity string        `json:"identity"`
+	Rule     string        `json:"signature"`
+	State    store.State   `json:"state"`
+	Counts   bool          `json:"counts"`           // it keeps the night from being green
+	Entry    *store.Entry  `json:"entry,omitempty"`  // that accepted it when it was last seen
+	Growth   *store.Growth `json:"growth,omitempty"` // of its rate in the last night, although it is known
+	Detail   string        `json:"detail"`
+	Runs     uint64        `json:"runs"`  // of the night that showed it
+	Tried    uint64        `json:"tried"` // runs of the night in its scenarios
 	// Its rate since it was new or back again is RateHits of RateRuns.
 	RateHits   uint64   `json:"rate_hits"`
 	RateRuns   uint64   `json:"rate_runs"`
@@ -100,7 +101,7 @@ func findings(h *store.History, p Place) []Finding {
 
 func finding(from *store.Finding, last *store.Night, p Place) Finding {
 	f := Finding{
-		Identity: from.Identity, Rule: from.Rule, State: from.State, Counts: from.Counts, Entry: from.Entry, Detail: from.Detail,
+		Identity: from.Identity, Rule: from.Rule, State: from.State, Counts: from.Counts, Entry: from.Entry, Growth: from.Growth, Detail: from.Detail,
 		RateHits: from.Hits, RateRuns: from.Runs, First: Seen(from.First), Last: Seen(from.Last), FixedIn: Seen(from.FixedIn),
 		Clean: from.Clean, Needed: from.Needed, Lacking: from.Lacking, Scenarios: from.Scenarios, Replays: from.Replays, Commands: []campaign.Command{},
 		GoneIn: Seen(from.GoneIn), Changed: from.Changed, UpgradedIn: from.UpgradedIn,

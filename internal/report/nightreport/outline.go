@@ -102,10 +102,12 @@ func (r *Report) Outline() *Outline {
 
 // why sums up why the night is not green.
 func (r *Report) why() string {
-	var fresh, hidden, back, unlisted, unfinished, failed, skipped int
+	var fresh, hidden, back, grown, unlisted, unfinished, failed, skipped int
 	for i := range r.Findings {
 		switch f := &r.Findings[i]; {
 		case !f.Counts:
+		case f.Growth != nil:
+			grown++
 		case f.State == store.New && f.hidden():
 			hidden++
 		case f.State == store.New:
@@ -138,6 +140,7 @@ func (r *Report) why() string {
 	add(fresh, "new finding", "new findings")
 	add(hidden, "new finding that a broad known entry hides", "new findings that broad known entries hide")
 	add(back, "finding is back again", "findings are back again")
+	add(grown, "known finding has become more frequent", "known findings have become more frequent")
 	add(unlisted, "unlisted finding is still there", "unlisted findings are still there")
 	add(missing, "shard is missing", "shards are missing")
 	add(unfinished, "shard has not ended", "shards have not ended")

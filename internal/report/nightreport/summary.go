@@ -32,15 +32,11 @@ func (r *Report) Summary(o *Outline, details func(parts []string) string) *summa
 	if o.ViewOutage != "" {
 		s.Lines = append(s.Lines, "view it: "+o.ViewOutage)
 	}
-	var known []string
 	for _, f := range r.Findings {
 		wasSeen := f.State == store.New || f.State == store.Known
 		if wasSeen && !f.Counts {
-			known = append(known, name(f.Identity))
+			s.Known = append(s.Known, summary.Known{Name: name(f.Identity), Runs: f.Runs, Tried: f.Tried})
 		}
-	}
-	if known != nil {
-		s.Lines = append(s.Lines, "known, not counted: "+some(known, 2))
 	}
 	for _, used := range r.Exemptions {
 		if e, found := exemptionNamed(used.Name); found {

@@ -4,6 +4,7 @@ package summary
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -16,7 +17,8 @@ import (
 type Summary struct {
 	Findings []Finding // in any order
 	Notes    []string  // sentences about stores, and about runs without a verdict
-	Lines    []string  // notes that are not wrapped: lists of known violations, warnings, and commands
+	Known    []Known   // in any order
+	Lines    []string  // notes that are not wrapped: warnings, and commands
 
 	Subject    string            // "the servers of cluster.toml"
 	Origin     string            // of its build, or ""
@@ -51,6 +53,25 @@ func (f Finding) Compare(other Finding) int {
 	return cmp.Or(cmp.Compare(f.Class, other.Class), cmp.Compare(f.Harm, other.Harm), cmp.Compare(other.Runs, f.Runs))
 }
 
+// Known is a finding that a known entry covers.
+type Known struct {
+	Name        string
+	Runs, Tried uint64
+}
+
+// knownLines has the most frequent findings first, so that one which grows stays in sight.
+func (s *Summary) knownLines() (lines []string) {
+	const title, mostShown = "known, not counted: ", 5
+	known := slices.SortedStableFunc(slices.Values(s.Known), func(a, b Known) int { return cmp.Compare(b.Runs, a.Runs) })
+	for i, k := range known {
+		if rest := len(known) - i; i == mostShown && rest > 1 {
+			return append(lines, fmt.Sprintf("%s%d more, each in at most %s", title, rest, evidence.Counted(k.Runs, "run")))
+		}
+		lines = append(lines, fmt.Sprintf("%s%s in %d of %s", title, k.Name, k.Runs, evidence.Counted(k.Tried, "run")))
+	}
+	return lines
+}
+
 const (
 	usualWidth = 80
 	passLines  = 10 // a pass gets wider lines until it has at most so many
@@ -59,8 +80,8 @@ const (
 // String returns the lines.
 func (s *Summary) String() string {
 	const widthStep, widest = 10, 1000
-	text := s.inWidth(usualWidth)
-	for width := usualWidth; s.Passed && strings.Count(text, "\n") > passLines && width < widest; {
+	text, most := s.inWidth(usualWidth), passLines+max(0, len(s.knownLines())-1)
+	for width := usualWidth; s.Passed && strings.Count(text, "\n") > most && width < widest; {
 		width += widthStep
 		text = s.inWidth(width)
 	}
@@ -83,7 +104,7 @@ func (s *Summary) inWidth(width int) string {
 	for _, note := range s.Notes {
 		p.paragraph("", note)
 	}
-	for _, line := range s.Lines {
+	for _, line := range slices.Concat(s.knownLines(), s.Lines) {
 		p.line(line)
 	}
 	p.paragraph("origin: ", s.Origin)

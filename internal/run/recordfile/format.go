@@ -62,18 +62,19 @@ type process struct {
 }
 
 type finding struct {
-	Rule        string        `json:"rule"`
-	Step        uint64        `json:"step"`
-	At          int64         `json:"at"`
-	Node        uint64        `json:"node"`
-	Detail      string        `json:"detail"`
-	Promise     string        `json:"promise"`
-	Against     evidence      `json:"against"`
-	Shows       uint64        `json:"shows"`
-	Contradicts []uint64      `json:"contradicts,omitempty"`
-	Mark        string        `json:"mark,omitempty"`
-	Limitations string        `json:"limitations,omitempty"`
-	Parts       checker.Parts `json:"parts,omitzero"`
+	Rule        string              `json:"rule"`
+	Step        uint64              `json:"step"`
+	At          int64               `json:"at"`
+	Node        uint64              `json:"node"`
+	Detail      string              `json:"detail"`
+	Promise     string              `json:"promise"`
+	Against     evidence            `json:"against"`
+	Shows       uint64              `json:"shows"`
+	Contradicts []uint64            `json:"contradicts,omitempty"`
+	Mark        string              `json:"mark,omitempty"`
+	Limitations string              `json:"limitations,omitempty"`
+	Parts       checker.Parts       `json:"parts,omitzero"`
+	MissingSync checker.MissingSync `json:"missing_sync,omitzero"`
 }
 
 type evidence struct {

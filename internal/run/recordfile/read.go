@@ -282,6 +282,8 @@ func (s *finding) finding() (record.Finding, error) {
 		Property: property, Rule: sim.Printable(rule), Step: s.Step, At: s.At, Node: s.Node, Detail: sim.Printable(s.Detail), Mark: sim.Printable(s.Mark),
 		Against: checker.Evidence{Kind: to.Kind, Node: to.Node, Term: to.Term, Peer: to.Peer, Index: to.Index},
 	}}
+	f.MissingSync = s.MissingSync
+	f.MissingSync.Identity = sim.Printable(f.MissingSync.Identity)
 	f.Parts = cmp.Or(s.Parts, olderParts(&f.Violation))
 	f.Parts.Headline = sim.Printable(f.Parts.Headline)
 	f.Parts.Operations, f.Parts.OnCase = sim.Printable(f.Parts.Operations), sim.Printable(f.Parts.OnCase)

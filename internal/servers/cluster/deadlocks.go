@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/crash/dump"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -13,30 +15,47 @@ import (
 // longWait is that for a lock which a standstill is worth naming.
 const longWait = time.Second
 
-// locksIn says who holds the locks for which goroutines wait in a standstill, or returns "".
-func locksIn(stacks string) (text string, isDeadlock bool) {
+// lockWait says who holds the locks for which goroutines wait in a standstill.
+type lockWait struct {
+	text       string // "" if there is no such wait
+	mark       string // "" if the holder is unknown
+	isDeadlock bool
+}
+
+func locksIn(stacks string) lockWait {
 	all := dump.ReadGoroutines(stacks)
 	isBrief := func(g *dump.Goroutine) bool { return !g.WaitsForLock() || g.Waited < longWait }
 	for _, c := range all.Cycles() {
 		if !slices.ContainsFunc(c, isBrief) {
-			return "a deadlock: " + all.Explain(c[0]), true
+			return lockWait{text: "a deadlock: " + all.Explain(c[0]), mark: names.Deadlock(c.Functions()), isDeadlock: true}
 		}
 	}
 	waiting := slices.DeleteFunc(slices.Clone(all), isBrief)
 	if len(waiting) == 0 {
-		return "", false
+		return lockWait{}
 	}
-	return "a long wait for a lock: " + all.Explain(slices.MaxFunc(waiting, func(a, b *dump.Goroutine) int { return int(a.Waited - b.Waited) })), false
+	longest := slices.MaxFunc(waiting, func(a, b *dump.Goroutine) int { return int(a.Waited - b.Waited) })
+	wait := lockWait{text: "a long wait for a lock: " + all.Explain(longest)}
+	if took, waits := longest.LastHold(); took != "" {
+		wait.mark = names.HeldLock(took, waits)
+	}
+	return wait
 }
 
-// locksInStandstill returns a sentence about the first server that has such a wait, or "".
-func (w *world) locksInStandstill() (text string, isDeadlock bool) {
+// nameByLocks adds the wait of the first server that has one to the violation of a standstill.
+func (w *world) nameByLocks(v *checker.Violation) {
 	for _, n := range w.servers() {
-		if text, isDeadlock := locksIn(w.traces.stacks[n.Proc]); text != "" {
-			return stage.NameOf(n.Proc) + " has " + text, isDeadlock
+		wait := locksIn(w.traces.stacks[n.Proc])
+		if wait.text == "" {
+			continue
 		}
+		v.Harm.Deadlock = wait.isDeadlock
+		v.Detail = stage.NameOf(n.Proc) + " has " + wait.text + ". " + v.Detail
+		if wait.mark != "" {
+			names.Rename(v, names.CommitA7cda2a8, wait.mark)
+		}
+		return
 	}
-	return "", false
 }
 
 // waitOfOperation is workload.Config.WaitOf.

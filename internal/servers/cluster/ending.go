@@ -17,8 +17,9 @@ import (
 // ending is how a program has ended by itself.
 type ending struct {
 	rule, text       string // of the violation, if nothing excuses it
-	mark, formerMark string // of that violation; see checker.Violation.Former
-	earlierMark      string // see checker.Violation.Earlier
+	mark, formerMark string // of that violation, today and in names.Commit42a42530
+	earlierMark      string // in names.Commit57fe1b96
+	handlerMark      string // in names.CommitA7cda2a8, which named a fault by the end of its handler
 	note             string // lines for checker.Violation.Limitations
 	reason, stack    string
 	panic            *logs.Panic   // nil if no panic has led to it
@@ -35,8 +36,20 @@ const panicCode = 2
 // linesOfAnExit is how many of the last lines can have a part of may_exit.
 const linesOfAnExit = 10
 
-// ending reads the output of the process, which has ended.
+// ending says how the process has ended. A fault names that, whatever its handler has done.
 func (n *node) ending(exit native.Exit) ending {
+	byOutput, fault := n.endingByOutput(exit), n.life.process.HandledFault()
+	crash := logs.FaultCrash(int(fault.Signal), fault.Stack)
+	if crash == nil || crash.Mark == byOutput.mark {
+		return byOutput
+	}
+	e := foreignCrash(exit, crash)
+	e.bySignal = true
+	e.formerMark, e.earlierMark, e.handlerMark = byOutput.formerMark, byOutput.earlierMark, byOutput.mark
+	return e
+}
+
+func (n *node) endingByOutput(exit native.Exit) ending {
 	output, timeout := n.life.output.lost+string(n.life.output.tail), n.world.file.Timeout
 	if n.life.process.HasC() {
 		if crash := logs.SignalCrash(int(exit.Signal), output, n.ageOfLine, timeout); crash != nil {

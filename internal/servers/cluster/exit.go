@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/native"
@@ -146,15 +147,12 @@ func (n *node) accuse(e ending) {
 
 // findCrash adds the violation of the last event of the kind Panicked.
 func (n *node) findCrash(e ending) {
-	v := checker.Violation{Property: checker.Crash, Rule: e.rule, Detail: e.text, Mark: e.formerMark}
-	if e.formerMark != "" {
-		v.Former = v.Identity()
+	v := checker.Violation{Property: checker.Crash, Rule: e.rule, Detail: e.text, Mark: e.mark, Limitations: e.note}
+	for release, mark := range map[names.Release]string{names.Commit42a42530: e.formerMark, names.Commit57fe1b96: e.earlierMark, names.CommitA7cda2a8: e.handlerMark} {
+		if mark != "" {
+			names.Set(&v, release, v.Signature()+": "+mark)
+		}
 	}
-	if e.earlierMark != "" {
-		v.Mark = e.earlierMark
-		v.Earlier = v.Identity()
-	}
-	v.Mark, v.Limitations = e.mark, e.note
 	v.Fingerprint.Calls = e.calls()
 	if refused := n.suspectRefusals(); refused != nil {
 		v.Limitations += "the simulator refused these calls of the process: " + strings.Join(refused, ", ") + "\n"
@@ -326,9 +324,6 @@ func (n *node) synced(payload uint32) {
 	before := n.files.SyncErrors()
 	n.files.Completed(payload)
 	n.world.workload.SyncEnds(n.Proc, n.files.SyncErrors() > before)
-	if n.files.SyncErrors() > before {
-		n.world.tell(n.Proc, "gets an injected disk error from a sync")
-	}
 	if n.Death != stage.Alive {
 		n.bury()
 	}

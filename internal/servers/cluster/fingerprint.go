@@ -85,10 +85,7 @@ func (w *world) addFingerprints(o *runs.Outcome) {
 		v.Fingerprint.Lines = w.traces.linesBefore(v)
 		if v.Step == w.traces.standstill && (v.Property == checker.Liveness || v.Property == checker.Bound) {
 			v.Fingerprint.Calls = w.waitsOf(v)
-			if why, isDeadlock := w.locksInStandstill(); why != "" {
-				v.Harm.Deadlock = isDeadlock
-				v.Detail = why + ". " + v.Detail
-			}
+			w.nameByLocks(v)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"raftsim/internal/engine/linux"
 	"raftsim/internal/run/kind"
 	"raftsim/sim"
 	"raftsim/sim/disk"
@@ -67,6 +68,18 @@ func (n *node) noteLoss(l disk.Loss) {
 // noteFailedSync follows the fault, which only has the number of the sync.
 func (n *node) noteFailedSync(file string) {
 	n.world.note(n.Proc, kind.Told, "fails to sync "+file, "unsynced", file, "mark", -1)
+}
+
+// noteDiskError is native.Config.DiskError.
+func (n *node) noteDiskError(call, path string, errno linux.Errno) {
+	text, meaning := call, textOfEIO
+	if path != "" {
+		text += " of " + sim.Printable(path)
+	}
+	if errno == linux.ENOSPC {
+		meaning = textOfENOSPC
+	}
+	n.world.note(n.Proc, kind.Told, fmt.Sprintf("gets an injected disk error from %s: %s", text, meaning), "call", call, "path", path, "error", meaning, "mark", 1)
 }
 
 func (e *lossEvent) addTimes(t disk.Times) {

@@ -92,6 +92,8 @@ func (n *node) recovers(step nemesis.Recovery) {
 // sent is called after each write of a node to another machine.
 func (n *node) sent(to sim.ProcID) {
 	n.noteReceiver(to)
+	n.files.NoteSent()
+	n.sends++
 	if n.survives(nemesis.MomentSent) && !n.isClient() {
 		n.world.queue(n.world.nemesis.Sent(nemesis.Send{From: n.Proc, To: to, Heard: n.heard, HeardClient: n.heardClient}))
 	}

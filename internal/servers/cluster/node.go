@@ -33,6 +33,8 @@ type node struct {
 	booted      int64 // the wall clock less the monotonic one
 	life        *life // nil while its process is down
 	lives       uint64
+	sends       uint64            // writes to other machines
+	placebo     uint64            // see border
 	boot        native.Boot       // the last one
 	build       int               // the position in role.builds of what it starts next
 	installed   clusterfile.Place // for which its files are written
@@ -118,7 +120,7 @@ func (w *world) addNode(id sim.ProcID) *node {
 	}
 	n.files = files.New(files.Config{
 		Disk: n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(nemesis.Moment(op)) },
-		MapsCache: w.switches.MapsCache, Discards: n.seeDiscard,
+		MapsCache: w.switches.MapsCache, Discards: n.seeDiscard, Caller: n.callers(),
 	})
 	n.sockets = sockets.New(sockets.Config{
 		Run: &w.stage, Proc: id, Address: clusterfile.AddressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,
@@ -246,7 +248,7 @@ func (n *node) processConfig(l *life) native.Config {
 	w.setClocks(schedule)
 	random := sim.KeyedWords(uint64(schedule), sim.MakeKey(nemesis.PurposeSchedule, sim.Subject{A: n.Proc, Epoch: n.lives}))
 	c := native.Config{
-		Args: []string{path.Join("/usr/bin", n.role.Name)}, Dir: "/data", Hostname: name, Seed: random.Next(), Shuffle: schedule != 0,
+		Args: []string{path.Join("/usr/bin", n.role.Name)}, Dir: "/data", Hostname: name, Seed: random.Next() + n.placebo, Shuffle: schedule != 0,
 		Files: n.files, Sockets: n.sockets, Digest: w.stage.Kernel.Digest(), Patience: w.system.patience,
 		Clock:            func() (monotonic, wall int64) { now := n.now(); return now, n.booted + now },
 		Output:           func(b []byte) { n.written(l, b) },
@@ -275,7 +277,10 @@ func (n *node) processConfig(l *life) native.Config {
 			c.WritePlacesInC = w.switches.WritePointsInC
 		}
 		c.Written, c.AllWritten, c.OpensToWrite = w.written, w.allWritten, n.opensToWrite
-		c.Refused = w.noteRefusal
+		c.Refused, c.KnowsCallers = w.noteRefusal, w.trial != nil && w.trial.hasStacks
+		if w.stage.Events != nil || w.config.Narrator != nil {
+			c.DiskError = n.noteDiskError
+		}
 		n.raft.node, c.Raft = n, &n.raft
 		c.FileWritten = func(name string, b []byte) { n.fileWritten(l, name, b) }
 		if n.isBinary() {
@@ -329,6 +334,7 @@ func (n *node) run() {
 		w.obey()
 		w.catchUpOnJump()
 		w.endEarly()
+		w.endTrial()
 		w.endIfDone()
 		if w.limitWork(); w.closing {
 			w.finish()
@@ -397,6 +403,7 @@ func (n *node) bury() {
 	switch cause {
 	case stage.PowerLost:
 		w.counts.PowerLosses++
+		w.counts.firstPowerLoss = cmp.Or(w.counts.firstPowerLoss, w.stage.Kernel.Now())
 		w.tell(n.Proc, "loses power")
 		n.sockets.PowerLost()
 	case stage.Crashed:
@@ -419,7 +426,7 @@ func (n *node) bury() {
 		n.Death = stage.Alive
 	} else if cause == stage.PowerLost {
 		before := n.filesAtRisk()
-		n.EndProcess()
+		n.losePower()
 		w.workload.DiskLoses(n.Proc, n.notePowerLoss(before))
 	} else {
 		n.EndProcess()

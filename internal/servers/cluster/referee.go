@@ -285,7 +285,7 @@ func (n *node) recordWaits(stacks string) {
 	} else if !n.life.ready {
 		text = n.lack()
 	}
-	if why, _ := locksIn(stacks); why != "" {
+	if why := locksIn(stacks).text; why != "" {
 		text += ". It has " + why
 	}
 	n.world.stage.Events.Add(n.Proc, kind.Waits, text, "for", "", "stack", n.inOwnTerms(dump.GroupStacks(stacks)))

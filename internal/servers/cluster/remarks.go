@@ -2,12 +2,14 @@ package cluster
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
 	"raftsim/checker"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/workload"
 	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
@@ -33,9 +35,8 @@ func (w *world) addRemarks(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) er
 	if len(o.Violations) == 0 || !isRead || w.overLimit {
 		return nil
 	}
-	c.Tracer, c.Events, c.Narrator, c.Subjects, c.Record = nil, nil, nil, nil, false
+	c = forFurtherRun(c)
 	c.EarlyEnd = false // another violation could end that run
-	c.NoRemarks = true
 	hasPOSIX := w.model != files.Ext4 || w.laterPOSIX
 	for _, e := range []struct {
 		applies bool
@@ -64,10 +65,47 @@ func (w *world) addRemarks(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) er
 	return nil
 }
 
+// forFurtherRun returns the configuration of a run that only gives a verdict, and that has no further runs itself.
+func forFurtherRun(c runs.Config) runs.Config {
+	c.Tracer, c.Events, c.Narrator, c.Subjects, c.Meter, c.Record = nil, nil, nil, nil, nil, false
+	c.NoRemarks, c.NoDigest = true, true
+	return c
+}
+
 // difference is what a further run does differently.
 type difference struct {
 	onlyExt4 bool
 	leftOut  sim.Purpose // its lines have no effect
+	trial    *syncTrial
+
+	diversion *workload.Diversion
+}
+
+// repeater returns workload.Config.Repeat. The name of a violation depends on it, so also further runs have it.
+func (w *world) repeater(v *sim.Vocabulary, c runs.Config) func(*workload.Diversion) {
+	const mostRepeats = 4
+	repeats := 0
+	return func(d *workload.Diversion) {
+		if repeats++; repeats > mostRepeats || w.overLimit {
+			return
+		}
+		differs := w.difference
+		differs.diversion = d
+		if t := w.trial; t != nil {
+			differs.trial = &syncTrial{border: t.border, durable: t.durable, until: t.until, hasStacks: t.hasStacks}
+		}
+		renewLimit(c)
+		if _, err := w.changed(differs).Run(v, forFurtherRun(c)); errors.As(err, new(*sim.StoppedError)) {
+			w.err = err
+		}
+	}
+}
+
+// renewLimit gives a further run as much real time as the first one.
+func renewLimit(c runs.Config) {
+	if limit, ok := c.Bounds.Stop.(sim.RenewedStopper); ok {
+		limit.Renew()
+	}
 }
 
 // changed returns the world for a further run.

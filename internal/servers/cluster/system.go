@@ -246,6 +246,7 @@ func ownRules() []checker.Rule {
 		{Property: checker.SessionOrder, Name: "stale-read-of-no-state"},
 		{Property: checker.SessionOrder, Name: "read-went-back", Doc: "A client never reads an older state of a key than it has read before; it did."},
 		{Property: checker.Durability, Name: "write-lost", Doc: "A write stays once a server has acknowledged it or shown its value; a later state lacks it."},
+		{Property: checker.Durability, Name: "missing-sync", Doc: "A server syncs each change that it relies on; a failure goes away if one call survives a power loss."},
 		{Property: checker.StateMachineSafety, Name: "servers-disagree", Doc: "After the faults all servers come to the same state of each key; two did not."},
 		{Property: checker.StateMachineSafety, Name: "replicas-differ", Doc: "Servers at the same position have the same state; an inspection has found two states."},
 		{Property: checker.Liveness, Name: "quorum-without-answer", Doc: "While a majority works and is connected, clients get responses within the time of the key progress; they got none."},

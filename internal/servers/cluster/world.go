@@ -36,7 +36,7 @@ type world struct {
 	worker     *native.Worker
 	stage      stage.Run
 	values     []string // of the settings
-	further    *world   // see addRemarks
+	further    *world   // see addRemarks and addCauses
 	difference          // of that world
 
 	run
@@ -111,12 +111,18 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	}
 	w.workload.Replicas.EndInspections()
 	o := w.conclude()
+	if w.err != nil { // of a further run
+		return nil, w.err
+	}
 	w.switchOff(&o.Fates)
 	if w.switches.Control {
 		w.concludeControl(o)
 		return o, nil
 	}
-	return o, w.addRemarks(v, c, o)
+	if err := w.addRemarks(v, c, o); err != nil {
+		return nil, err
+	}
+	return o, w.addCauses(v, c, o)
 }
 
 // play makes the steps of the run, and ends the processes.
@@ -207,6 +213,10 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	load.NoLastDelete = !w.switches.LastDelete
 	load.WatchesOweOnlyWrites = !w.switches.WatchesOweReads
 	load.IsSynced = func(server sim.ProcID) bool { return !w.node(server).Disk.HasUnsyncedBytes() }
+	load.CountSends = func(client sim.ProcID) uint64 { return w.node(client).sends }
+	if load.Diversion = w.diversion; w.diversion == nil {
+		load.Repeat = w.repeater(v, c)
+	}
 	load.Rereads, load.WritesToReread = w.switches.Rereads, w.switches.WritesToReread
 	w.nemesis.ShapeLoad(&load)
 	w.workload = f.Plan.New(load)
@@ -292,6 +302,11 @@ func (w *world) conclude() *runs.Outcome {
 	o.Counts.Network, o.Counts.Faults = s.Network.Stats(), s.Engine.Counts()
 	o.Counts.Faults.Add(s.Hazards.Counts())
 	w.workload.Conclude(o)
+	if listener, ok := w.config.Subjects.(evidenceListener); ok {
+		for _, v := range o.Violations {
+			listener.Evidence(v.Identity(), w.workload.LinesOf(v), nemesis.PurposeBulk)
+		}
+	}
 	w.adviseOnCas(o.Violations)
 	w.adviseOnRemove(o.Violations)
 	w.addFingerprints(o)
@@ -317,6 +332,12 @@ func (w *world) conclude() *runs.Outcome {
 	return o
 }
 
+// evidenceListener is a RunOptions.Subjects that wants the operations which each violation names, as lines of a case.
+// The faults of the purpose bulk also make operations.
+type evidenceListener interface {
+	Evidence(identity string, operations []sim.Disturbance, bulk sim.Purpose)
+}
+
 // Accounts implements workload.Accountant of package scenarios.
 func (w *world) Accounts() []checker.Account { return w.workload.Accounts() }
 
@@ -325,6 +346,7 @@ type counts struct {
 	runs.Counts
 	aimed []sim.Purpose // faults at cues that package faults does not count
 
+	firstPowerLoss  sim.Time
 	snapshots       evidence.ByName // by use
 	hadSnapshot     bool            // see snapshotcrashes.go
 	snapshotCrashes uint64

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/program"
 )
@@ -70,7 +71,7 @@ func (d *defect) fits(f *Finding) bool {
 	isMissing := func(part string) bool {
 		return !slices.ContainsFunc(f.Logged, func(line string) bool { return strings.Contains(line, part) })
 	}
-	hasSymptom := slices.Contains(d.rules, f.Signature()) && strings.Contains(f.Mark+"\n"+f.Earlier+"\n"+f.Detail, d.text)
+	hasSymptom := slices.Contains(d.rules, f.Signature()) && strings.Contains(strings.Join(append(names.Symptoms(f.Violation, names.Commit57fe1b96), f.Detail), "\n"), d.text)
 	switch {
 	case d.alone && f.Servers != 1, d.lostPower && !f.LostPower, d.verifies && !f.ByDeposed:
 		return false

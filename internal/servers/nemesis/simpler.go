@@ -9,7 +9,7 @@ import (
 )
 
 // SimplerFaults implements scenarios.Description.Simpler. A fault at a cue or a moment becomes one at a time, a compound
-// fault becomes one of its parts, and a power loss becomes a kill.
+// fault becomes one of its parts, a power loss becomes a kill, and bulk writes become half as many.
 func SimplerFaults(c *scenarios.Case, d sim.Disturbance, struck sim.Time) (all []sim.Disturbance) {
 	self, servers := d.Key.Subject().A, ServerIDs(c.Options.Cluster.Nodes)
 	timed := func(p sim.Purpose, n, length int64, ids ...sim.ProcID) {
@@ -55,6 +55,15 @@ func SimplerFaults(c *scenarios.Case, d sim.Disturbance, struck sim.Time) (all [
 		timed(faults.PurposePowerAt, 0, length, slices.DeleteFunc(servers, func(id sim.ProcID) bool { return !faults.Side(d.Value.N).Has(id) })...)
 	case faults.PurposeSplit, faults.PurposePartition:
 		timed(faults.PurposeIsolate, 0, length, servers...)
+	case PurposeBulk:
+		v := d.Value
+		later, earlier, thinner := sim.Value{N: v.N / 2, At: v.At + v.For/2, For: v.For / 2}, sim.Value{N: v.N / 2, At: v.At, For: v.For / 2}, v
+		thinner.N /= 2
+		for _, half := range []sim.Value{later, earlier, thinner} {
+			if half.N > 0 {
+				all = append(all, sim.Disturbance{Key: d.Key, Value: half})
+			}
+		}
 	case PurposeUpgrade:
 		timed(PurposeTermAt, 0, length, servers[0])
 	}

@@ -104,6 +104,7 @@ type bulkProgress struct {
 
 // bulkClient is one of the processes.
 type bulkClient struct {
+	sends    uint64        // Config.CountSends when op began
 	op       bulkOperation // the last one
 	key      int           // of op
 	task     bulkTask      // of op, or noTask after its end
@@ -308,6 +309,7 @@ func (ch *bulkCheck) serverFor(c *bulkClient) sim.ProcID {
 func (ch *bulkCheck) start(c *bulkClient, task bulkTask, verb, key int, server sim.ProcID) {
 	ch.events++
 	c.task, c.key = task, key
+	c.sends = ch.sendsOf(c.op.client)
 	c.op = bulkOperation{
 		client: c.op.client, number: c.op.number + 1, verb: uint8(verb), server: server, isFinal: ch.final,
 		call: ch.events, began: ch.now(), beganStep: ch.config.Run.Kernel.Steps(),
@@ -324,7 +326,7 @@ func (ch *bulkCheck) takeOutcome(c *bulkClient, m *message) {
 		c.op.outcome, c.failures = answered, 0
 		ch.responses++
 	case "failed":
-		c.op.outcome = failed
+		c.op.outcome, c.op.isUnsent = failed, ch.isSilentSince(c.op.client, c.sends)
 	}
 	if c.op.outcome != answered {
 		c.failures++

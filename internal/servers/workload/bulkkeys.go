@@ -39,6 +39,7 @@ type bulkOperation struct {
 	verb                 uint8
 	outcome              outcome
 	isInBurst, isFinal   bool
+	isUnsent             bool
 }
 
 // bulkKey is a key whose writes never overlap, unless one gets no response.
@@ -227,7 +228,7 @@ func (ch *bulkCheck) whole(key int, o bulkOperation) *operation {
 	}
 	return &operation{
 		op: ch.opOf(key, o), client: uint64(o.client - stage.ClientBase), verb: &as, key: maxKeys + key,
-		asked: o.server, endedAt: stage.NameOf(o.server), outcome: o.outcome, answer: []byte("null"),
+		asked: o.server, endedAt: stage.NameOf(o.server), outcome: o.outcome, isUnsent: o.isUnsent, answer: []byte("null"),
 		call: o.call, ret: o.ret, began: o.began, ended: o.ended, beganStep: o.beganStep, endedStep: o.endedStep,
 	}
 }

@@ -105,7 +105,7 @@ func (p *Plan) CheckDisturbance(d sim.Disturbance, servers []sim.ProcID, keys in
 		return fmt.Errorf("%s only inspects the servers: op is about the other clients, like c1", stage.NameOf(who))
 	case d.Value.Calm():
 	case d.Value.N < 0 || c.verb >= len(p.verbs):
-		return fmt.Errorf("the operation does not exist: there are %s", names(p.verbs))
+		return fmt.Errorf("the operation does not exist: there are %s", verbNames(p.verbs))
 	case !p.chooses(p.kindOf(uint64(who-stage.ClientBase)), c.verb):
 		return fmt.Errorf("%s does not do %s: see the key operations in the tables of clients", stage.NameOf(who), p.verbs[c.verb].name)
 	case c.key >= keys:
@@ -132,7 +132,7 @@ type choiceFormat struct{ plan *Plan }
 
 // Form implements sim.ValueFormat.
 func (f choiceFormat) Form() string {
-	return fmt.Sprintf("an operation (%s), a key, a server (or \"leader or n1\"), a pause (or a time, as in \"from 1.5s\"), perhaps the word cued, and perhaps a draw below %d, like: %s k0 at n1 after 12ms with 4711 (or: with 4711 only lease, limit)", names(f.plan.verbs), maxDraw, f.plan.verbs[0].name)
+	return fmt.Sprintf("an operation (%s), a key, a server (or \"leader or n1\"), a pause (or a time, as in \"from 1.5s\"), perhaps the word cued, and perhaps a draw below %d, like: %s k0 at n1 after 12ms with 4711 (or: with 4711 only lease, limit)", verbNames(f.plan.verbs), maxDraw, f.plan.verbs[0].name)
 }
 
 // Append implements sim.ValueFormat.

@@ -42,6 +42,7 @@ type client struct {
 	lastError  string
 	lastAdvice string     // see message.Advice
 	ownError   string     // the last one of the built-in client itself, since the last answer and since the faults ended
+	sends      uint64     // Config.CountSends when its operation began
 	failedAt   sim.ProcID // the server of the last final operation that failed
 }
 
@@ -219,6 +220,7 @@ func (c *client) begin() *op {
 		ch.begin(o)
 	}
 	c.current, c.planned = o, false
+	c.sends = w.sendsOf(c.proc)
 	w.history = append(w.history, o)
 	w.counts.operations.Invoked++
 	w.outages.Begin(int64(w.now()))
@@ -305,6 +307,7 @@ func (c *client) abandon(how outcome, m *message) {
 		w.events++
 		o.ret, o.endedStep = w.events, w.config.Run.Kernel.Steps()
 		w.counts.failed++
+		o.isUnsent = w.isSilentSince(c.proc, c.sends)
 		means = "it had no effect"
 	} else if o.tried != nil && w.listens() {
 		means += fmt.Sprintf("; it tried %.200s", o.tried)

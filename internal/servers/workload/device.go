@@ -183,6 +183,14 @@ func (d *device) replyTo(line []byte) (reply, error) {
 }
 
 func (d *device) handle(m *message) reply {
+	r := d.dispatch(m)
+	if d.workload.config.Diversion != nil {
+		r.Op = d.workload.divert(d.proc, m, r.Op)
+	}
+	return r
+}
+
+func (d *device) dispatch(m *message) reply {
 	w, c := d.workload, d.client
 	busy := c != nil && c.current != nil
 	judges := c != nil && w.Own.Judges(c.proc)

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/sim"
 )
 
@@ -151,12 +152,13 @@ func (ch *positionCheck) survives(write, from, to *operation) bool {
 func (ch *positionCheck) asLoss(v checker.Violation, c conflict, write *operation) checker.Violation {
 	h := ch.between(harm{kind: lostWrite}, c.earlier.by, c.wrong.by)
 	earlier := v.Identity()
-	v.Rule, v.Mark = "not-linearizable", ch.plan.verbs[ch.plan.final[0]].name+" missed a write" // for Former
+	v.Rule, v.Mark = "not-linearizable", ch.plan.verbs[ch.plan.final[0]].name+" missed a write" // as the first release named it
 	if ch.plan.weak() {
 		v.Property, v.Rule, v.Mark = checker.Durability, writeLost, ""
 	}
 	v = h.named(v)
-	v.Previous, v.Earlier = cmp.Or(v.Previous, v.Earlier), earlier
+	names.Set(&v, names.Commit7ad81bb7, cmp.Or(names.In(v, names.Commit7ad81bb7), names.In(v, names.Commit57fe1b96)))
+	names.Set(&v, names.Commit57fe1b96, earlier)
 	v.Detail = write.name() + " was not durable at a power loss. " + v.Detail
 	return v
 }

@@ -1,7 +1,8 @@
 package workload
 
 // A failed put that takes effect shows itself by its value. A failed delete has no value, so it looks like a lost write.
-// The checker tells them apart: a delete gets the blame only if the history is legal with it, beyond the wrong response.
+// The checker tells them apart: a delete gets the blame only if the history is legal with it, beyond the wrong response,
+// and if a further run without it does not have that response (diversion.go).
 
 import (
 	"math"
@@ -16,7 +17,7 @@ const mostSuspectedDeletes = 8
 // admitDeletes lets those failed deletes take effect that explain wrong responses, and records that harm.
 // Its searches have their own budget. If they use it up, the remaining responses get the marks of missed writes.
 func (k *keyHistory) admitDeletes() {
-	if !slices.ContainsFunc(k.ops, isFailedDelete) {
+	if !slices.ContainsFunc(k.ops, k.isFailedDelete) {
 		return
 	}
 	trial := k.clone()
@@ -55,7 +56,7 @@ func (k *keyHistory) showsOverwritten(read *operation) bool {
 // blamedDelete returns the position of the failed delete that best explains a wrong response.
 // Of equally good ones it takes the first to end, because the others may explain later responses.
 func (k *keyHistory) blamedDelete(r *recorded.Refusal) (best int, found bool) {
-	if k.hasBetterReason(r) {
+	if k.missedValueComesBack(r) {
 		return 0, false
 	}
 	wrong := k.ops[r.Misfit.Line]
@@ -65,7 +66,7 @@ func (k *keyHistory) blamedDelete(r *recorded.Refusal) (best int, found bool) {
 	}
 	var suspects []int
 	for at, o := range k.ops {
-		if !isFailedDelete(o) || o.call > wrong.ret {
+		if !k.isFailedDelete(o) || o.call > wrong.ret {
 			continue
 		}
 		if isOverwritten := write != nil && o.ret < write.call; !isOverwritten {
@@ -85,7 +86,20 @@ func (k *keyHistory) blamedDelete(r *recorded.Refusal) (best int, found bool) {
 	// A delete that makes a right response wrong has had no effect.
 	others := k.clone()
 	others.takeBackWithRepeats(r.Misfit.Line)
-	return best, k.legalUntil(withEffect(others.ops, best)) >= k.legalUntil(others.ops)
+	return best, k.legalUntil(withEffect(others.ops, best)) >= k.legalUntil(others.ops) && k.confirmsDelete(wrong)
+}
+
+// confirmsDelete decides on a wrong response that a failed delete could explain. If a further run cannot tell, a restart
+// before the response explains it as well, so the response keeps the name of its symptom.
+func (k *keyHistory) confirmsDelete(wrong *operation) bool {
+	hasRestart := k.run.restartBetween(k.lastChange(wrong), wrong) != noRestart
+	if k.diversion == nil {
+		return !hasRestart || showsFailedWrite(k.run.history)
+	}
+	if needs, isKnown := k.needsDeletes(wrong); isKnown {
+		return needs
+	}
+	return !hasRestart
 }
 
 // legalUntil returns when the first wrong response among ops came, or the beginning if the checker gives up.
@@ -98,19 +112,15 @@ func (k *keyHistory) legalUntil(ops []*operation) int64 {
 	return math.MaxInt64
 }
 
-// hasBetterReason reports whether a wrong response is more likely an old read or a loss than the work of a failed delete.
-// It is an old read if the missed value comes back. After a restart it is a loss, unless failed writes take effect in this run.
-func (k *keyHistory) hasBetterReason(r *recorded.Refusal) bool {
+// missedValueComesBack reports whether a later read shows the value that a wrong response lacks. So no delete has removed it.
+func (k *keyHistory) missedValueComesBack(r *recorded.Refusal) bool {
 	wrong := k.ops[r.Misfit.Line]
 	write := k.lastChange(wrong)
 	comesBack := func(earlier *operation) bool {
 		isMissed := earlier != nil && k.certainAt[earlier.Value] < wrong.call && !wrong.shows(earlier)
 		return isMissed && k.returns(earlier, wrong)
 	}
-	if comesBack(write) || r.After != nil && comesBack(k.writers[r.After.Text]) {
-		return true
-	}
-	return k.run.restartBetween(write, wrong) != noRestart && !showsFailedWrite(k.run.history)
+	return comesBack(write) || r.After != nil && comesBack(k.writers[r.After.Text])
 }
 
 // takeBackWithRepeats leaves out a wrong response, and the reads that repeat it until the key changes.
@@ -135,6 +145,7 @@ func (k *keyHistory) takeBackWithRepeats(at int) {
 }
 
 // showsFailedWrite reports whether a read has the value of a write that had no effect, as its client says.
+// Only the names of names.CommitA7cda2a8 rest on that.
 func showsFailedWrite(history []*operation) bool {
 	writes := map[string]*operation{} // by value
 	for _, o := range history {
@@ -151,6 +162,11 @@ func showsFailedWrite(history []*operation) bool {
 
 func isFailedDelete(o *operation) bool {
 	return o != nil && o.verb.does == deletes && o.outcome == failed
+}
+
+// isFailedDelete reports whether a server may have made a delete that it has refused. It cannot make one that was never sent.
+func (k *keyHistory) isFailedDelete(o *operation) bool {
+	return isFailedDelete(o) && (!o.isUnsent || k.diversion == nil)
 }
 
 // withEffect returns a copy of ops in which a failed write has taken effect between its call and its response.

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 )
 
 type harmKind uint8
@@ -223,8 +224,8 @@ func (k *keyHistory) returns(write, o *operation) bool { return k.lastShown[writ
 
 // renamed gives a violation a mark. Its identity until then is the one that earlier versions have printed.
 func renamed(v checker.Violation, mark string) checker.Violation {
-	v.Former = v.Identity()
-	v.Mark, v.Parts.Headline = mark, mark
+	names.Rename(&v, names.Commit42a42530, mark)
+	v.Parts.Headline = mark
 	return v
 }
 
@@ -246,11 +247,11 @@ func (h harm) renamed(v checker.Violation, mark func(harm) string) checker.Viola
 	h.failedSync, h.wasDurable = false, false
 	earlier := renamed(v, mark(h))
 	if earlier.Mark != named.Mark {
-		named.Earlier = earlier.Identity()
+		names.Set(&named, names.Commit57fe1b96, earlier.Identity())
 	}
 	h.wiped = false
 	if previous := renamed(v, mark(h)); previous.Mark != earlier.Mark {
-		named.Previous = previous.Identity()
+		names.Set(&named, names.Commit7ad81bb7, previous.Identity())
 	}
 	return named
 }

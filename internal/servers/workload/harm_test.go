@@ -63,7 +63,7 @@ func TestEachHarmOfAKeyHasItsMark(t *testing.T) {
 		{"kv", "", "c1 put k0 unknown; c2 get k0 c1-1; c1 delete k0 failed; c2 get k0 nothing; " + sixTimes("c2 GET k0 c1-1") + "c3 GET k0 c1-1", old},
 		{"kv", "", failedPut + "c1 put k0; c2 delete k0 failed; c2 put k0 ok; c1 ok; power; " + last, "a write was lost after a power loss; get"},
 		{"kv", "", failedPut + "c1 put k0 ok; c1 delete k0 failed; c3 cas k0 refused; power; " + last, "a write was lost after a power loss; get"},
-		{"kv", "", failedPut + "c1 put k0 ok; c1 delete k0 failed; power; " + last, "get; get saw a delete that had no effect"},
+		{"kv", "", failedPut + "c1 put k0 ok; c1 delete k0 failed; power; " + last, "a write was lost after a power loss; get"}, // only a further run could tell
 		{"kv", "", failedPut + "c1 put k0 ok; power; " + last, "a write was lost after a power loss; get"},
 		{"kv", "", failedPut + "c1 put k0 ok; c1 delete k0 failed; c2 get k0 c1-2; power; " + last, "a write was lost after a power loss; get"},
 		{"kv", "", failedPut + "c1 put k0; c3 put k0 ok; c1 ok; c1 delete k0 failed; c2 get k0 c3-1; power; " + last, "a write was lost after a power loss; get"},
@@ -238,14 +238,21 @@ func TestFailedDeleteOfABulkKeyHidesNoLoss(t *testing.T) {
 			ch.keys.add(0, client.op)
 			ch.keys.end(0, client.op, false)
 		}
+		var reads []startedOperation
 		read := func(response message) {
 			complete("get", answered)
+			reads = append(reads, ch.whole(0, client.op).started())
 			ch.takeRead(client, &response)
 		}
 
 		write("put", answered)
 		value := ch.valueOf(client.op)
 		write("delete", failed)
+		w.config.Repeat = func(d *Diversion) { // without the delete, the value stays
+			for _, o := range reads {
+				d.responses[o] = []byte(`"` + value + `"`)
+			}
+		}
 		if c.isSeenLater {
 			read(ok(value))
 		}

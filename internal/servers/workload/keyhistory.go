@@ -19,6 +19,7 @@ type keyHistory struct {
 	steps     uint64       // that its searches may still make
 	undecided bool
 	wrong     []wrongAnswer
+	diversion *Diversion // nil gives the names of names.CommitA7cda2a8, which blamed a failed delete by the history alone
 
 	// These describe the history as the clients have reported it.
 	writers   map[string]*operation // by value
@@ -41,7 +42,7 @@ type wrongAnswer struct {
 func (run *runState) keyHistory(key string, steps uint64) *keyHistory {
 	run = run.inParts()
 	k := &keyHistory{
-		run: run, ops: make([]*operation, len(run.history)), steps: steps,
+		run: run, ops: make([]*operation, len(run.history)), steps: steps, diversion: &Diversion{},
 		writers: map[string]*operation{}, certainAt: map[string]int64{}, lastShown: map[string]int64{}, lost: map[string]harm{},
 	}
 	isCertain := func(value string, at int64) { k.certainAt[value] = min(at, cmp.Or(k.certainAt[value], at)) }

@@ -8,6 +8,7 @@ import (
 	"raftsim/checker"
 	"raftsim/checker/recorded"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios/workload"
 )
 
@@ -90,6 +91,18 @@ func (ch *keyCheck) judge(j *verdict) {
 
 // judgeKeys adds a violation for each harm of each key. It returns these harms, and the keys that need more steps.
 func (ch *keyCheck) judgeKeys(found *recorded.Judgement, j *verdict) (harms []harm, undecided []string) {
+	var now, older verdict
+	harms, undecided = ch.nameHarms(found, &now, false)
+	if len(now.wrongKeys) > 0 && slices.ContainsFunc(ch.history, isFailedDelete) {
+		ch.nameHarms(found, &older, true)
+	}
+	j.Violations = append(j.Violations, names.Inherit(now.Violations, older.Violations, names.CommitA7cda2a8)...)
+	j.wrongKeys = append(j.wrongKeys, now.wrongKeys...)
+	return harms, undecided
+}
+
+// nameHarms is judgeKeys with the names of today, or with those of names.CommitA7cda2a8.
+func (ch *keyCheck) nameHarms(found *recorded.Judgement, j *verdict, hasOlderNames bool) (harms []harm, undecided []string) {
 	var wrong [][]wrongAnswer // by key
 	for _, key := range ch.keyNames() {
 		refused := slices.ContainsFunc(found.Refused, func(r recorded.Refusal) bool { return r.Key == key })
@@ -98,6 +111,9 @@ func (ch *keyCheck) judgeKeys(found *recorded.Judgement, j *verdict) (harms []ha
 			continue
 		}
 		k := ch.keyHistory(key, ch.budget())
+		if hasOlderNames {
+			k.diversion = nil
+		}
 		if refused || open && len(found.Refused) > 0 { // after a refusal, the checker has not searched for long
 			k.judge()
 			open = k.undecided
@@ -122,8 +138,8 @@ func (ch *keyCheck) judgeKeys(found *recorded.Judgement, j *verdict) (harms []ha
 		named := map[string]bool{}
 		for _, a := range answers {
 			v := a.harm.among(harms).named(a.violation)
-			if names := v.Identity() + v.Previous + v.Earlier; !named[names] { // an old seed file can expect each previous name
-				j.Violations, named[names] = append(j.Violations, v), true
+			if all := strings.Join(names.Symptoms(v, names.Commit7ad81bb7), "\n"); !named[all] { // an old seed file can expect each previous name
+				j.Violations, named[all] = append(j.Violations, v), true
 			}
 		}
 	}

@@ -79,7 +79,7 @@ func (p *Plan) addClientVerbs(s *Settings) *SettingError {
 		switch name := c.Formed.Operation; {
 		case name == "" || position(p.verbs, name) >= 0:
 		case !validName(name) || position(verbsOf(p.model), name) >= 0 || len(p.verbs) == maxVerbs:
-			return wrong("formed", "has %q: name one of the operations %s, or a further one of a-z, 0-9, '-' and '_'", name, names(p.verbs)).ofClient(i)
+			return wrong("formed", "has %q: name one of the operations %s, or a further one of a-z, 0-9, '-' and '_'", name, verbNames(p.verbs)).ofClient(i)
 		default:
 			p.verbs = append(p.verbs, verb{name: name, reserved: true})
 		}

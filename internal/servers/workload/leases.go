@@ -9,6 +9,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/leases"
+	"raftsim/internal/check/names"
 	"raftsim/sim"
 )
 
@@ -177,7 +178,8 @@ func (ch *leaseCheck) leaseViolation(ops []*operation, c leases.Conflict) checke
 	}
 	v := contradiction(LeaseEndedEarly, text, []*operation{o, lease})
 	v = ch.between(harm{}, lease, o).renamed(v, harm.when)
-	v.Former, v.Previous = "", "" // those versions had no leases
+	names.Set(&v, names.Commit42a42530, "") // these releases had no leases
+	names.Set(&v, names.Commit7ad81bb7, "")
 	if o.client == lease.client && o.verb.does == acquires {
 		v.Detail += withAdvice("The server must refuse acquire also for the holder")
 	}

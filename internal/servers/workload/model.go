@@ -62,14 +62,15 @@ const (
 // operation is an operation in the history.
 type operation struct {
 	op
-	client  uint64
-	verb    *verb
-	key     int
-	asked   sim.ProcID // the server that Server names
-	outcome outcome
-	line    sim.Key // that has chosen it, if any
-	invoked uint64  // the number of its first event
-	details string  // its options and requests in words, from its end on
+	client   uint64
+	verb     *verb
+	key      int
+	asked    sim.ProcID // the server that Server names
+	outcome  outcome
+	line     sim.Key // that has chosen it, if any
+	isUnsent bool    // it has failed, and its client has written to no server during it
+	invoked  uint64  // the number of its first event
+	details  string  // its options and requests in words, from its end on
 
 	began, ended              sim.Time
 	beganStep, endedStep      uint64

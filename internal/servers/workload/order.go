@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 
@@ -45,6 +46,40 @@ func (run *runState) Named(v checker.Violation) checker.Violation {
 		return renamed(v, "without faults")
 	}
 	return v
+}
+
+// When returns the time of a violation, and whether that was before the last phase.
+func (w *Workload) When(v checker.Violation) (at sim.Time, isInFaults bool) {
+	at = cmp.Or(sim.Time(v.At), w.happened(v))
+	return at, !w.final || at < w.finalAt
+}
+
+// LinesOf returns the operations that a violation names, as lines of the first client with their times. Bulk writes get the
+// first key, and bulk reads are left out.
+func (w *Workload) LinesOf(v checker.Violation) (lines []sim.Disturbance) {
+	isNamed := func(client, number uint64) bool {
+		return slices.Contains(v.Against.Operations[:], struct{ Client, Seq uint64 }{Client: client, Seq: number})
+	}
+	add := func(c choice, began sim.Time) {
+		lines = append(lines, sim.Disturbance{Value: sim.Value{N: c.number(), At: int64(began)}})
+	}
+	for _, o := range w.history {
+		if verb := position(w.plan.verbs, o.Name); verb >= 0 && isNamed(o.client, o.Number) {
+			add(choice{verb: verb, key: o.key, server: o.asked}, o.began)
+		}
+	}
+	for _, key := range w.Bulk.keys.all {
+		for _, o := range distinct(append(slices.Clip(key.writes), key.first)) {
+			if isNamed(uint64(o.client-stage.ClientBase), uint64(o.number)) {
+				add(choice{verb: int(o.verb), server: o.server}, o.began)
+			}
+		}
+	}
+	slices.SortStableFunc(lines, func(a, b sim.Disturbance) int { return cmp.Compare(a.Value.At, b.Value.At) })
+	for i := range lines {
+		lines[i].Key = sim.MakeKey(PurposeOperation, sim.Subject{A: stage.ClientBase + 1, Epoch: uint64(i)})
+	}
+	return lines
 }
 
 // happened returns the time of a violation in the history. A built-in model names the wrong answer first. The judge of

@@ -58,6 +58,18 @@ func (run *runState) clientOf(who sim.ProcID) *client {
 	return nil
 }
 
+func (run *runState) sendsOf(client sim.ProcID) uint64 {
+	if run.config.CountSends == nil {
+		return 0
+	}
+	return run.config.CountSends(client)
+}
+
+// isSilentSince reports whether a client has surely sent nothing since a result of sendsOf.
+func (run *runState) isSilentSince(client sim.ProcID, sends uint64) bool {
+	return run.config.CountSends != nil && run.sendsOf(client) == sends
+}
+
 // Serves reports whether a client has had an answer.
 func (run *runState) Serves() bool { return run.serves }
 

@@ -193,7 +193,7 @@ func (p *Plan) addVerbs(s *Settings) *SettingError {
 			case table.key == "unjudged" && (at >= 0 || position(p.verbs, name) >= 0):
 				return wrong(table.key, "has %s, which the model checks: it belongs into operations only", name)
 			case table.key == "operations" && p.model != ownModel && !isOfModel:
-				return wrong(table.key, "has %s, but the model %s has only %s; an operation that changes nothing for the model belongs into unjudged", name, p.model, names(known))
+				return wrong(table.key, "has %s, but the model %s has only %s; an operation that changes nothing for the model belongs into unjudged", name, p.model, verbNames(known))
 			case len(p.verbs) == maxVerbs:
 				return wrong(table.key, "has too many operations: a workload has at most %d", maxVerbs)
 			case at >= 0:
@@ -218,7 +218,7 @@ func (p *Plan) markFrequencies(s *Settings) *SettingError {
 	for _, name := range s.Always {
 		at := position(p.verbs, name)
 		if at < 0 {
-			return wrong("always", "has %s, but there are only the operations %s", name, names(p.verbs))
+			return wrong("always", "has %s, but there are only the operations %s", name, verbNames(p.verbs))
 		}
 		p.verbs[at].always, p.verbs[at].listed = true, true
 	}
@@ -228,7 +228,7 @@ func (p *Plan) markFrequencies(s *Settings) *SettingError {
 	for _, name := range s.Seldom {
 		at := position(p.verbs, name)
 		if at < 0 {
-			return wrong("seldom", "has %s, but there are only the operations %s", name, names(p.verbs))
+			return wrong("seldom", "has %s, but there are only the operations %s", name, verbNames(p.verbs))
 		} else if p.verbs[at].always {
 			return wrong("seldom", "has %s, which every run must have: remove it here", name)
 		}
@@ -241,7 +241,7 @@ func (p *Plan) chooseFinal(s *Settings) *SettingError {
 	final := s.Final
 	switch known := verbsOf(p.model); {
 	case p.model != ownModel && len(final) > 0:
-		return wrong("final", "is only for the model own: the model %s ends with %s", p.model, names(known[:2]))
+		return wrong("final", "is only for the model own: the model %s ends with %s", p.model, verbNames(known[:2]))
 	case p.model != ownModel:
 		final = []string{known[0].name, known[1].name}
 	case len(final) == 0:
@@ -257,7 +257,7 @@ func (p *Plan) chooseFinal(s *Settings) *SettingError {
 	for _, name := range final {
 		at := position(p.verbs, name)
 		if at < 0 && p.model == ownModel {
-			return wrong("final", "has %s, but there are only the operations %s", name, names(p.verbs))
+			return wrong("final", "has %s, but there are only the operations %s", name, verbNames(p.verbs))
 		} else if at < 0 {
 			return wrong("operations", "lacks %s, which the model %s needs", name, p.model)
 		}
@@ -273,7 +273,7 @@ func position(verbs []verb, name string) int {
 	return slices.IndexFunc(verbs, func(v verb) bool { return v.name == name })
 }
 
-func names(verbs []verb) string {
+func verbNames(verbs []verb) string {
 	var all []string
 	for _, v := range verbs {
 		all = append(all, v.name)

@@ -38,7 +38,7 @@ func (p *Plan) Narrow(operations []string) error {
 	for _, name := range operations {
 		at := position(p.verbs, name)
 		if at < 0 {
-			return fmt.Errorf("%q must be one of the operations %s", name, names(p.verbs))
+			return fmt.Errorf("%q must be one of the operations %s", name, verbNames(p.verbs))
 		}
 		p.verbs[at].always = true
 	}

@@ -230,7 +230,7 @@ func TestNarrowedRunsHaveExactlyTheirOperations(t *testing.T) {
 				drawn = append(drawn, p.verbs[at])
 			}
 		}
-		if got := names(drawn); got != "cas, delete, move, put" {
+		if got := verbNames(drawn); got != "cas, delete, move, put" {
 			t.Fatalf("seed %d has %s", seed, got)
 		}
 	}
@@ -243,7 +243,7 @@ func TestNarrowingLeavesOutOptionalOperations(t *testing.T) {
 		t.Fatal(err)
 	}
 	drawn := slices.DeleteFunc(slices.Clone(p.verbs), func(v verb) bool { return v.weight == 0 })
-	if got := names(drawn); got != "get-put, put, scan" {
+	if got := verbNames(drawn); got != "get-put, put, scan" {
 		t.Errorf("the runs have %s", got)
 	}
 }

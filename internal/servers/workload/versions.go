@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/sim"
 )
 
@@ -51,7 +52,8 @@ func (ch *positionCheck) blameVersions(all []checker.Violation, cause checker.Vi
 			continue
 		}
 		named := cause
-		named.Former, named.Previous = v.Former, cmp.Or(v.Previous, v.Identity())
+		names.Set(&named, names.Commit42a42530, names.In(v, names.Commit42a42530))
+		names.Set(&named, names.Commit7ad81bb7, cmp.Or(names.In(v, names.Commit7ad81bb7), v.Identity()))
 		named.Detail += ". So a cas went wrong: " + v.Detail
 		blamed = append(blamed, named)
 	}

@@ -70,6 +70,9 @@ type Config struct {
 	WaitOf func(client sim.ProcID) string
 	// Trial is nil in a usual run. With one, the run has no verdict: see trial.go.
 	Trial *Trial
+	// Repeat makes the run again, with a Diversion. It is called after the run has ended. Both may be nil.
+	Repeat    func(*Diversion)
+	Diversion *Diversion
 	// Assertions has names that get a counter, also if no program reports them.
 	Assertions []string
 	// Inspection is nil if the run has no inspector.
@@ -92,6 +95,7 @@ type Config struct {
 	Requested  func(server sim.ProcID, operation string)        // is called when an operation begins
 	Triggered  func(line sim.Key, at sim.Time)                  // is called when a cue ends the pause of an operation
 	Gone       func(server sim.ProcID) bool                     // reports whether a server owes no answers
+	CountSends func(client sim.ProcID) uint64                   // its writes to other machines so far; may be nil
 	Down       func(server sim.ProcID) bool                     // reports whether it has no process; only the noise uses it
 	Faults     func() []string                                  // returns the families of faults that have struck
 	NextTurn   func() Turn                                      // returns the next one that is known; only the noise uses it

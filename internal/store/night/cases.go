@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/crash/fingerprint"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/store"
@@ -320,7 +321,7 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	res = s.measure(c, res, v)
 	v, _ = violationOf(res, c.Identity)
 	hints := s.Hints(c.made.Scenario)
-	text, err := campaign.TextOf(cat, c.made, res, v.Identity(), ownName, hints)
+	text, err := campaign.TextOf(cat, c.made, res, names.Of(v), ownName, hints)
 	if err != nil {
 		s.omit(PartCase, c.Identity, err)
 		return nil
@@ -339,7 +340,7 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil
 	c.Needs, c.Stuck = s.needs(c), !c.IsFurther() && v.Property == checker.Crash && s.stuck(c, res)
 	if !hangs(c.Identity) && !c.IsFurther() && !c.isUnconfirmed {
-		c.Explanation = s.explanation(c, v.Identity())
+		c.Explanation = s.explanation(c, names.Of(v))
 	}
 	for _, command := range hints.Finding(ownName, ownName) {
 		if command.What != "go test" { // it would look for the file in the folder of its package

@@ -36,7 +36,7 @@ func planOf(c *campaign.Config, o *Options) (store.Plan, error) {
 	}
 	for _, e := range c.Known.Entries() {
 		entry := store.Entry{Place: e.Place, Rule: e.Rule, Finding: e.Finding, Scenario: e.Scenario, Detail: e.Detail, With: e.With, Reason: e.Reason}
-		entry.Exact = e.Exact
+		entry.Exact, entry.Version, entry.Rate = e.Exact, e.Version, store.Fraction{Num: e.Rate.Num, Den: e.Rate.Den}
 		if !e.Expires.IsZero() {
 			entry.Expires = e.Expires.AddDate(0, 0, -1).Format(time.DateOnly)
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -24,6 +25,7 @@ type Replayed struct {
 	Unbuilt bool
 
 	made     *scenarios.Case
+	symptom  string            // of the seed file
 	before   scenarios.Share   // of the seed file
 	result   *scenarios.Result // with its known violations
 	counting *campaign.Shown   // another finding of the run, beside a known one
@@ -181,6 +183,7 @@ func (s *Shard) replay(r *Replayed) error {
 		}
 	}
 	r.made, r.before, r.result = file.Case, file.Expect.Similar, replayed.Result
+	r.symptom = file.Expect.Identity
 	r.SamePrograms = s.plan.Build.Programs != "" && programsOf(file.Expect.Program) == programsOf(build)
 	_, same := violationOf(r.result, r.Identity)
 	if r.Outcome = store.Reproduced; !same || !asStored {
@@ -286,7 +289,7 @@ func hasOtherTestFlags(file *scenarios.SeedFile, build string) bool {
 // violationOf returns the first violation of a run that has an identity.
 func violationOf(res *scenarios.Result, identity string) (checker.Violation, bool) {
 	for _, v := range res.Violations {
-		if nameOf(v) == identity || v.HasIdentity(identity) {
+		if names.Has(v, identity) {
 			return v, true
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/store"
@@ -171,7 +172,7 @@ func (s *Shard) enter(night string, seeds campaign.Range) bool {
 func (s *Shard) restore() (err error) {
 	s.last = *s.Resumed
 	before := &s.Resumed.Tally
-	s.tally.Add(&store.Tally{Scenarios: before.Scenarios, Digest: before.Digest, Sightings: before.Sightings, Former: before.Former, Formers: before.Formers, Earlier: before.Earlier})
+	s.tally.Add(&store.Tally{Scenarios: before.Scenarios, Digest: before.Digest, Sightings: before.Sightings, Former: before.Former, Formers: before.Formers, Earlier: before.Earlier, Before: before.Before})
 	if len(s.last.State) > 0 {
 		s.state, err = unpack(s.last.State)
 	}
@@ -239,6 +240,8 @@ func (s *Shard) save() error {
 		return nil // the store has it all
 	}
 	s.last.Words, s.last.Tally.Naming = s.words, store.NewestNaming
+	build := campaign.ReadBuild()
+	s.last.Tally.Simulator = fmt.Sprintf("%s, behaviour %d", cmp.Or(build.Raftsim, build.Module), behaviour.Newest)
 	if err := s.store.Save(&s.last); err != nil {
 		return unwritten(err)
 	}
@@ -263,9 +266,11 @@ func (s *Shard) State(identity string) store.State {
 	earlier := s.earlier()
 	s.counting.Lock()
 	defer s.counting.Unlock()
-	isPast := func(name string) bool { return earlier[name].State != "" && earlier[name].Naming < store.NewestNaming }
+	isPast := func(name string, version int) bool {
+		return earlier[name].State != "" && earlier[name].Naming <= version
+	}
 	state := earlier[identity].State
-	if former := s.tally.FormerOf(identity, isPast); state == "" && isPast(former) {
+	if former, version := s.tally.FormerOf(identity, isPast); state == "" && isPast(former, version) {
 		state = earlier[former].State
 	}
 	switch state {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -19,12 +20,16 @@ import (
 
 // searchFor returns the configuration of a search for the finding of a replay.
 func (s *Shard) searchFor(r *Replayed) shrink.Config {
-	signature, _ := checker.SplitIdentity(r.Identity)
+	identity := r.Identity
+	if names.IsMissingSync(identity) { // similar runs follow the symptom
+		identity = r.symptom
+	}
+	signature, _ := checker.SplitIdentity(identity)
 	whole := *r.made
 	if system, _ := s.config.Catalogue.Describe(r.Scenario); system.EndsEarly {
 		whole.Options.Run.EarlyEnd = false // another violation could end a similar run
 	}
-	return shrink.Config{Catalogue: s.config.Catalogue, Case: &whole, Signature: signature, Identity: r.Identity, Runs: s.Similar, Workers: s.config.Workers}
+	return shrink.Config{Catalogue: s.config.Catalogue, Case: &whole, Signature: signature, Identity: identity, Runs: s.Similar, Workers: s.config.Workers}
 }
 
 // findMoved looks for the finding in similar runs. If one shows it or a new violation, that run becomes the run of r. For real servers and Go

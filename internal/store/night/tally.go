@@ -1,11 +1,11 @@
 package night
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/report/faultname"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
@@ -57,18 +57,22 @@ func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
 }
 
 // nameOf returns the identity of a violation as the store has it. A user's rule can contain any bytes.
-func nameOf(v checker.Violation) string { return sim.Printable(v.Identity()) }
+func nameOf(v checker.Violation) string { return sim.Printable(names.Of(v)) }
 
 // noteFormer lets the store find the past of a finding that earlier versions named differently. The caller holds s.counting.
 func (s *Shard) noteFormer(v checker.Violation) {
-	if v.Earlier != "" {
-		s.tally.Add(&store.Tally{Earlier: map[string][]string{nameOf(v): {sim.Printable(v.Earlier)}}})
+	name, past := nameOf(v), names.PastOf(v)
+	if past.Earlier != nil {
+		s.tally.Add(&store.Tally{Earlier: map[string][]string{name: past.Earlier}})
 	}
-	if former := cmp.Or(v.Previous, v.Former); former != "" {
-		s.tally.Add(&store.Tally{Former: map[string]string{nameOf(v): former}})
+	if past.Before != "" {
+		s.tally.Add(&store.Tally{Before: map[string]string{name: past.Before}})
 	}
-	if v.Previous != "" && v.Former != "" && v.Property != checker.Test {
-		s.tally.Add(&store.Tally{Formers: map[string][]string{nameOf(v): {v.Former, v.Previous}}})
+	if past.Former != "" {
+		s.tally.Add(&store.Tally{Former: map[string]string{name: past.Former}})
+	}
+	if past.Formers != nil {
+		s.tally.Add(&store.Tally{Formers: map[string][]string{name: past.Formers}})
 	}
 }
 

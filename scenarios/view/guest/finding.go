@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
@@ -30,7 +31,7 @@ func Focus(rec *record.Record, file *scenarios.SeedFile) {
 // BrokenBy describes a finding of a record for a page.
 func BrokenBy(rec *record.Record, f *record.Finding) Broken {
 	b := Broken{
-		Signature: f.Signature(), Promise: f.Promise, Detail: sim.Printable(f.Detail),
+		Signature: f.Signature(), Promise: f.Promise, Detail: sim.Printable(f.Detail), Cause: names.Cause(f.Violation),
 		At: cmp.Or(f.At, int64(rec.End)), Server: f.Node, Step: f.Step,
 	}
 	if e := rec.Event(f.Shows); e != nil {

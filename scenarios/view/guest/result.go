@@ -45,6 +45,7 @@ type Broken struct {
 	Harm      string `json:"harm"` // the headline: "a write was lost after a restart"
 	Promise   string `json:"promise"`
 	Detail    string `json:"detail"`
+	Cause     string `json:"cause,omitempty"` // the sentences about a missing sync
 	At        int64  `json:"at"`
 	Server    uint64 `json:"server"` // 0: no single server
 	Step      uint64 `json:"step"`

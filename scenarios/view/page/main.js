@@ -132,6 +132,7 @@ function conclude(run) {
   let text = b ? `${b.proc || "The run"} ${run.roles.get(b.proc) === "client" ? "shows a broken rule" : "broke a rule"} at ${seconds(b.at)}${violation ? ": " + violation : "."}`
     : d.verdict === "pass" ? ["No rule is broken.", ...(d.notJudged ?? []).map(sentence)].join(" ") : "Undecided: " + d.undecided;
   if (run.why?.stopped) text = `The responses stopped at ${seconds(run.why.stopped)}. ${text}`;
+  if (b?.cause) text = `${b.cause} ${text}`;
   if (run === changed) {
     text = (d.differs < 0 ? "The changes change nothing. " : `The runs differ from ${seconds(d.differs)} on. `) + text;
     const news = before[1] ? d.new : d.differs; // what the last of several changes has changed

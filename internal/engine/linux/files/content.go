@@ -67,7 +67,7 @@ func (f *File) WriteAt(p []byte, off int64) (int, linux.Errno) {
 		return 0, linux.EIO
 	}
 	f.inode.writeBack()
-	count, errno := f.fs.write(f.inode, p[:min(int64(len(p)), maxSize-off)], off)
+	count, errno := f.fs.write(Write, f.inode, p[:min(int64(len(p)), maxSize-off)], off)
 	f.wrote = disk.Span{From: off, To: off + int64(count)}
 	return count, f.inode.notifyOfWrite(f.slot, errno)
 }
@@ -87,11 +87,12 @@ func (f *File) PlainWrites() bool {
 	return f.may(linux.O_WRONLY) && !f.Synchronous() && f.offset < maxSize/2
 }
 
-func (fs *FS) write(n *inode, p []byte, off int64) (int, linux.Errno) {
+func (fs *FS) write(verb Verb, n *inode, p []byte, off int64) (int, linux.Errno) {
 	size, stored := n.data.Size(), n.data.Stored()
 	count, err := n.data.WriteAt(p, off)
 	if count > 0 {
 		fs.changed(n, size, stored)
+		fs.noteBytes(verb, n, min(off, size), off+int64(count), p[:count])
 		for _, m := range n.mappings {
 			m.mirror.Write(p[:count], off)
 		}
@@ -148,6 +149,7 @@ func (fs *FS) resize(n *inode, size int64) linux.Errno {
 		return errnoOf(err)
 	}
 	fs.changed(n, old, stored)
+	fs.noteBytes(Resize, n, old, size, nil)
 	return 0
 }
 
@@ -189,7 +191,7 @@ func (f *File) allocate(mode int, off, length int64) linux.Errno {
 		n.writeBack()
 		errno := fs.eachPart(n, off, end, func(part []byte, at int64) linux.Errno {
 			clear(part)
-			return fs.writeAll(n, part, at)
+			return fs.writeAll(Write, n, part, at)
 		})
 		if errno != 0 {
 			return errno
@@ -204,8 +206,8 @@ func (f *File) allocate(mode int, off, length int64) linux.Errno {
 	return 0
 }
 
-func (fs *FS) writeAll(n *inode, p []byte, off int64) linux.Errno {
-	count, errno := fs.write(n, p, off)
+func (fs *FS) writeAll(verb Verb, n *inode, p []byte, off int64) linux.Errno {
+	count, errno := fs.write(verb, n, p, off)
 	if errno == 0 && count < len(p) {
 		return linux.ENOSPC
 	}

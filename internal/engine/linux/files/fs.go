@@ -49,6 +49,8 @@ type Config struct {
 	// Moment may be nil. If it returns false, a fault has ended the process. The call then has no effect and
 	// returns EIO; after OpSynced, the process never hears of the sync.
 	Moment func(Op) (alive bool)
+	// Caller returns a number for the code that makes the current call. If it is nil, LosePower knows no calls.
+	Caller func() int
 	// Discards is called when a call removes, replaces or cuts a file with synced bytes. If no file was ever synced, all bytes
 	// count. It may be nil.
 	Discards func()
@@ -69,6 +71,7 @@ type FS struct {
 	journal []change // of names, not yet durable
 	changes uint64   // number of the newest change
 	chosen  []int    // buffer of commit
+	calls   callLog
 
 	syncs      []syncing // under way, the oldest first
 	syncErrors uint64

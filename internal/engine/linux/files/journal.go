@@ -20,6 +20,7 @@ type change struct {
 	from, to slot
 	inode    *inode
 	unlinked *inode // what loses a name for good, or nil
+	call     *Call  // nil without Config.Caller
 }
 
 // change makes a change in what processes see, and adds it to the journal.
@@ -58,6 +59,7 @@ func (fs *FS) change(c change) {
 		}
 	}
 	c.notifyOfChange()
+	fs.noteName(&c)
 	fs.journal = append(fs.journal, c)
 }
 
@@ -162,7 +164,7 @@ func (fs keeper) Synced(t vfs.Ticket) {
 	for i := range fs.syncs {
 		if s := &fs.syncs[i]; s.ticket == t {
 			if len(fs.journal) > 0 && fs.journal[0].number <= s.upTo {
-				fs.commit(func(c *change) bool { return c.number <= s.upTo && (s.dir == nil || fs.covers(s.dir, c)) })
+				fs.commit(func(c *change) bool { return s.keeps(fs.FS, c) })
 			}
 			return
 		}
@@ -177,6 +179,9 @@ func (fs keeper) BuildsOn(later, earlier int) bool {
 
 func (fs keeper) PowerLost(kept []bool) {
 	fs.ProcessEnded()
+	if spare := fs.calls.kept; spare != nil {
+		spare(kept)
+	}
 	for i := range kept {
 		if kept[i] {
 			fs.makeDurable(&fs.journal[i])

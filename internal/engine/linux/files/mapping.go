@@ -80,7 +80,7 @@ func (m *Mapping) Store(p []byte, off int64) linux.Errno {
 		part := p[:len(old)]
 		if _, err := n.data.ReadAt(old, off); err != nil || !bytes.Equal(old, part) {
 			n.writeBack()
-			if errno := fs.writeAll(n, part, off); errno != 0 {
+			if errno := fs.writeAll(Store, n, part, off); errno != 0 {
 				return errno
 			}
 			n.data.NoteMapped()

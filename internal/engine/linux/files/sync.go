@@ -21,6 +21,11 @@ type syncing struct {
 	done  func(linux.Errno) // nil if no call waits
 }
 
+// keeps reports whether a sync makes a change of names durable.
+func (s *syncing) keeps(fs *FS, c *change) bool {
+	return c.number <= s.upTo && (s.dir == nil || fs.covers(s.dir, c))
+}
+
 // Sync is fsync(2), or fdatasync(2). It returns Later, and calls done when the sync has ended.
 func (f *File) Sync(dataOnly bool, done func(linux.Errno)) linux.Errno {
 	if !f.usable() {
@@ -52,6 +57,7 @@ func (fs *FS) SyncAndReport(done func(linux.Errno)) linux.Errno {
 
 // Sync is sync(2): it syncs all files and names, and returns Later.
 func (fs *FS) Sync(done func(linux.Errno)) linux.Errno {
+	fs.noteSyncOfAll()
 	if !fs.survives(OpSync) {
 		return linux.EIO
 	}
@@ -65,9 +71,6 @@ func (fs *FS) Sync(done func(linux.Errno)) linux.Errno {
 }
 
 func (fs *FS) sync(n *inode, dataOnly bool, done func(linux.Errno), spans ...disk.Span) linux.Errno {
-	if !fs.survives(OpSync) {
-		return linux.EIO
-	}
 	s := syncing{file: n, spans: spans, done: done}
 	switch ext4 := fs.config.Model == Ext4; {
 	case n.isDirectory() && ext4:
@@ -78,6 +81,10 @@ func (fs *FS) sync(n *inode, dataOnly bool, done func(linux.Errno), spans ...dis
 		s.upTo = n.grown
 	case ext4:
 		s.upTo = n.touched
+	}
+	fs.noteSync(n, s, fs.tickets+1)
+	if !fs.survives(OpSync) {
+		return linux.EIO
 	}
 	fs.begin(s)
 	return linux.Later
@@ -120,6 +127,7 @@ func (fs *FS) Completed(payload uint32) {
 	}
 	s, errno := fs.syncs[0], errnoOf(c.Err)
 	fs.syncs = slices.Delete(fs.syncs, 0, 1)
+	fs.noteEnd(s, errno != 0)
 	if n := s.file; n != nil {
 		if errno, n.failed = cmp.Or(n.failed, errno), 0; s.done == nil {
 			n.failed = errno

@@ -63,6 +63,19 @@ static void die(const char *text) { fputs(text, stderr), abort(); }
 static void *die_in_thread(void *text) { return die(text), NULL; }
 static void abort_at_signal(int number) { abort(); }
 
+static const char *handling;
+
+static void on_fault(int number) {
+	if (!strcmp(handling, "abort")) abort();
+	if (!strcmp(handling, "exit")) _exit(0);
+	signal(number, SIG_DFL);
+	if (!strcmp(handling, "resend")) kill(getpid(), number);
+	if (!strcmp(handling, "kill")) kill(getpid(), SIGKILL);
+}
+
+__attribute__((noinline)) void first_fault(void) { *(volatile char *)8 = 1; }
+__attribute__((noinline)) void second_fault(void) { *(volatile char *)16 = 2; }
+
 // fail writes a text in the way that how names. With "full-" before that, it first waits for a full disk.
 static void fail(const char *how, char *text) {
 	pthread_t t;
@@ -81,6 +94,7 @@ static void fail(const char *how, char *text) {
 	if (!strcmp(how, "goes-on")) say(text), send(socket(AF_INET, SOCK_STREAM, 0), "", 0, MSG_NOSIGNAL), die("FATAL a gap\n");
 	if (!strcmp(how, "other-aborts")) pthread_create(&t, 0, die_in_thread, text);
 	if (!strcmp(how, "faults")) signal(SIGSEGV, abort_at_signal), say(text), *(volatile char *)8 = 1;
+	if (!strncmp(how, "handles-", 8)) handling = how + 8, signal(SIGSEGV, on_fault), *text == '1' ? first_fault() : second_fault();
 	if (!strcmp(how, "frees")) say(text), close(2), free((char *)calloc(1, 64) + 16);
 }
 

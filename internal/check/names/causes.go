@@ -1,0 +1,130 @@
+package names
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/crash/panicstack"
+	"raftsim/sim"
+)
+
+// RuleMissingSync begins the name of each missing sync. The violation itself keeps the rule of its symptom.
+const RuleMissingSync = "DUR/missing-sync"
+
+// IsMissingSync reports whether a name is that of a missing sync.
+func IsMissingSync(name string) bool { return strings.HasPrefix(name, RuleMissingSync+": ") }
+
+// These begin the marks of standstills.
+const (
+	deadlock = "a deadlock in "
+	heldLock = "a lock is held by "
+)
+
+// HasCause reports whether a name says which code is wrong. Any other name has only a symptom, which another bug can share.
+func HasCause(name string) bool {
+	_, mark := checker.SplitIdentity(name)
+	return IsMissingSync(name) || strings.HasPrefix(mark, deadlock)
+}
+
+// Deadlock returns the mark of a standstill in which some functions hold locks and wait for those of each other.
+func Deadlock(functions []string) string {
+	return deadlock + strings.Join(slices.Compact(slices.Sorted(slices.Values(functions))), " and ")
+}
+
+// HeldLock returns the mark of a standstill in which the holder of a lock waits for something else. waits is "" if it has ended.
+func HeldLock(holder, waits string) string {
+	if waits == "" {
+		return heldLock + holder + ", which has ended"
+	}
+	return heldLock + holder + ", which waits in " + waits
+}
+
+// Frame is a call outside the standard libraries.
+type Frame struct {
+	Package  string
+	Function string // with its import path
+}
+
+// DiskCall is a call that has changed a file or a name.
+type DiskCall struct {
+	Verb   string  // "rename"
+	Path   string  // of its file
+	Frames []Frame // the innermost first
+	IsInC  bool    // an interpreter has the same frames for all files, so the name also has the file
+}
+
+// numbers matches the parts of a file's name that differ between runs.
+var numbers = regexp.MustCompile(`[0-9a-f]*[0-9][0-9a-f]*`)
+
+// MissingSync returns the name of a call that lacks a sync. It has no lines, so it outlasts edits.
+func MissingSync(c DiskCall) string {
+	const mostFunctions = 2
+	var functions []string
+	for _, f := range c.Frames[c.Wrappers():] {
+		if name := f.name(); len(functions) < mostFunctions && !slices.Contains(functions, name) {
+			functions = append(functions, name)
+		}
+	}
+	name := RuleMissingSync + ": the " + c.Verb
+	if c.IsInC || functions == nil {
+		name += " of " + numbers.ReplaceAllString(path.Base(c.Path), "N")
+	}
+	if functions != nil {
+		name += " in " + strings.Join(functions, ", called by ")
+	}
+	return Listed(name)
+}
+
+// Wrappers returns how many of the innermost frames only pass the call on. Many unrelated callers share those. The outermost
+// one does not count if its own package calls it.
+func (c DiskCall) Wrappers() int {
+	count := max(0, slices.IndexFunc(c.Frames, func(f Frame) bool { return !f.isWrapper() }))
+	if count > 0 && c.Frames[count-1].Package == c.Frames[count].Package {
+		return count - 1
+	}
+	return count
+}
+
+// fileMethods are those of os.File, bufio.Writer and the usual interfaces of file systems.
+var fileMethods = strings.Fields("Write WriteAt WriteString WriteByte WriteFile ReadFrom Flush Sync Close Truncate Create OpenFile " +
+	"Rename Remove RemoveAll Link Mkdir MkdirAll")
+
+// isWrapper reports whether a frame has the name of a call of files, or belongs to a writer, a file or a file system.
+func (f Frame) isWrapper() bool {
+	owner, function, _ := strings.Cut(f.name(), ".")
+	function, _, _ = strings.Cut(function, ".")
+	isOfFile := func(suffix string) bool { return strings.HasSuffix(strings.ToLower(owner), suffix) }
+	return slices.Contains(fileMethods, function) || slices.ContainsFunc([]string{"writer", "file", "fs"}, isOfFile)
+}
+
+// name keeps the number of a closure, because the handlers of a server are often closures of one function.
+func (f Frame) name() string {
+	for name, closure := range panicstack.Functions([]string{f.Function + "()", ""}, nil) {
+		if strings.HasPrefix(closure, ".func") {
+			return name + closure
+		}
+		return name
+	}
+	return f.Function
+}
+
+// Cause says in one sentence which sync is missing, or returns "".
+func Cause(v checker.Violation) string {
+	m := v.MissingSync
+	if m.Identity == "" {
+		return ""
+	}
+	return sim.Printable(fmt.Sprintf("A sync of the %s is missing after the %s of %s%s. If that call survives the power loss of n%d at %v, the failure goes away.",
+		m.Needs, m.Call, m.Path, prefixed(" in ", m.Stack), m.Node, sim.Time(m.At)))
+}
+
+func prefixed(prefix, text string) string {
+	if text == "" {
+		return ""
+	}
+	return prefix + text
+}

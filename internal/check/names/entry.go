@@ -1,0 +1,88 @@
+package names
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+)
+
+// Entry is the part of a known entry that names findings.
+type Entry struct {
+	Rule    string // see IsAbout
+	Finding string // as Listed returns it; "" for each finding of the rule
+	Exact   bool
+	Version int // of the name; 0 for an entry of an earlier release
+}
+
+// IsNarrow reports whether an entry covers only the finding that it names.
+func (e Entry) IsNarrow() bool { return e.Version > 0 || IsMissingSync(e.Finding) }
+
+// Names reports whether an entry has the present name of a violation.
+func (e Entry) Names(v checker.Violation) bool { return e.Finding == Listed(Of(v)) }
+
+// Covers reports whether an entry applies to a violation. One from an earlier release covers all that it did there.
+func (e Entry) Covers(v checker.Violation) bool {
+	switch {
+	case e.IsNarrow():
+		return e.Finding == Listed(inVersion(v, e.Version))
+	case e.Rule == RuleMissingSync:
+		return v.MissingSync.Identity != ""
+	}
+	for r, row := range releases {
+		name := In(v, Release(r))
+		if row.ignoresExact && name != "" && IsAbout(e.Rule, ruleOf(name)) && (e.Finding == "" || e.Finding == Listed(name)) {
+			return true
+		}
+	}
+	isNamed := e.Finding == "" || e.Finding == Listed(v.Identity()) || !e.Exact && e.hasFirstName(v)
+	return isNamed && IsAbout(e.Rule, v.Signature())
+}
+
+// inVersion returns the name that a version of the names gives to a violation.
+func inVersion(v checker.Violation, version int) string {
+	for r, row := range releases {
+		if name := In(v, Release(r)); version > 0 && row.version >= version && name != "" {
+			return name
+		}
+	}
+	return Of(v)
+}
+
+// hasFirstName reports whether an entry has a name of version 0. The oldest one of a standstill does not count: it is still in
+// use, for a standstill of another sort.
+func (e Entry) hasFirstName(v checker.Violation) bool {
+	hasOldest := e.Finding == In(v, Commit42a42530) && v.Property != checker.Liveness
+	return hasOldest || e.Finding == In(v, Commit7ad81bb7) || e.namesWithInput(v)
+}
+
+// namesWithInput reports whether the entry has an old name of a failure of testing/quick, with the words of its input.
+// All seeds then had the same input.
+func (e Entry) namesWithInput(v checker.Violation) bool {
+	const quickError = "failed on input"
+	before, rest, ok := strings.Cut(e.Finding, quickError)
+	if !ok || v.Property != checker.Test || !strings.Contains(v.Detail, ": "+quickError) {
+		return false
+	}
+	for !v.HasIdentity(before + quickError + rest) {
+		m := wordOfInput.FindStringSubmatch(rest)
+		if m == nil || m[1] != "" && !strings.Contains(v.Detail, m[1]) {
+			return false
+		}
+		rest = rest[len(m[0]):]
+	}
+	return true
+}
+
+// wordOfInput matches a value, or a part of a random string. Any other word is its group, and must be the name of a type.
+var wordOfInput = regexp.MustCompile(`^ (?:true\b|false\b|nil\b|[^ ,]*[^[:ascii:]][^ ,]*|([^ ,]+))`)
+
+// IsAbout reports whether a rule includes a signature. The rule is a property ("ES"), a signature, or a pattern ("CRASH/panic-*").
+func IsAbout(rule, signature string) bool {
+	if prefix, many := strings.CutSuffix(rule, "*"); many {
+		return strings.HasPrefix(signature, prefix)
+	}
+	property, _, _ := strings.Cut(signature, "/")
+	return slices.Contains([]string{signature, property}, rule)
+}

@@ -1,0 +1,63 @@
+package names
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"raftsim/checker"
+)
+
+const (
+	rule        = "LIN/not-linearizable"
+	afterLoss   = rule + ": a write was lost after a power loss"
+	missingSync = RuleMissingSync + ": the write in main.put"
+)
+
+func TestWhatAnEntryCovers(t *testing.T) {
+	symptom := checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable", Mark: "a write was lost after a power loss"}
+	withCause, split, renamed := symptom, symptom, symptom
+	withCause.MissingSync.Identity = missingSync
+	Rename(&split, Commit57fe1b96, "a write was lost after a failed sync and a power loss")
+	Rename(&renamed, CommitA7cda2a8, "another mark")
+	for entry, want := range map[Entry][4]bool{
+		{Rule: rule, Finding: afterLoss}:                    {true, true, true, true},
+		{Rule: rule, Finding: afterLoss, Exact: true}:       {true, true, true, true},
+		{Rule: rule, Finding: afterLoss, Version: Version}:  {true, false, false, false},
+		{Rule: RuleMissingSync, Finding: missingSync}:       {false, true, false, false},
+		{Rule: RuleMissingSync, Finding: missingSync + "2"}: {},
+		{Rule: RuleMissingSync}:                             {false, true, false, false},
+		{Rule: "DUR"}:                                       {},
+	} {
+		if got := [4]bool{entry.Covers(symptom), entry.Covers(withCause), entry.Covers(split), entry.Covers(renamed)}; got != want {
+			t.Errorf("%+v: got %v, want %v", entry, got, want)
+		}
+	}
+	for _, v := range []checker.Violation{withCause, renamed} {
+		if diff := cmp.Diff(Past{Before: afterLoss, Earlier: []string{afterLoss}}, PastOf(v)); diff != "" || !Has(v, afterLoss) {
+			t.Errorf("%s: %s", Of(v), diff)
+		}
+	}
+}
+
+func TestTheNameOfAMissingSync(t *testing.T) {
+	for stack, want := range map[string]string{
+		"":                                  "of N.log",
+		"main.put main.main.func2 main.run": "in main.put, called by main.main.func2",
+		"main.(*Store).Write main.serve":    "in Store.Write, called by main.serve",
+		"a/vfs.(*linuxFile).Write a/record.(*Writer).writePending a/record.(*Writer).Flush a/db.(*session).newManifest a/db.Open": "in session.newManifest, called by db.Open",
+		"a/db.(*Tx).writeMeta a/db.(*Tx).Commit":                                   "in Tx.writeMeta, called by Tx.Commit",
+		"main.(*fileWriter).Write main.(*bufferedWriter).Flush main.save main.run": "in bufferedWriter.Flush, called by main.save",
+		"C.append_record C.main":                                                   "of N.log in C.append_record, called by C.main",
+	} {
+		call := DiskCall{Verb: "write", Path: "/data/00af12.log", IsInC: strings.HasPrefix(stack, "C.")}
+		for function := range strings.FieldsSeq(stack) {
+			pkg, _, _ := strings.Cut(function, ".")
+			call.Frames = append(call.Frames, Frame{Package: pkg, Function: function})
+		}
+		if got := MissingSync(call); got != RuleMissingSync+": the write "+want {
+			t.Errorf("%s: got %q, want %q", stack, got, want)
+		}
+	}
+}

@@ -1,0 +1,232 @@
+package files
+
+// This file tells which calls a power loss undoes, and can spare some of them. Until it spares one, the run stays the same.
+
+import (
+	"slices"
+
+	"raftsim/raft/vfs"
+	"raftsim/sim/disk"
+)
+
+// Verb says what a Call has done.
+type Verb string
+
+// These are all verbs.
+const (
+	Write   Verb = "write"
+	Store   Verb = "mapped write"
+	Resize  Verb = "resize"
+	Create  Verb = "creation"
+	Rename  Verb = "rename"
+	Removal Verb = "removal"
+)
+
+// ChangesName reports whether a call needs a sync of a directory, and not of its file.
+func (v Verb) ChangesName() bool { return v == Create || v == Rename || v == Removal }
+
+// Call has changed a name or some bytes.
+type Call struct {
+	Number uint64 // from 1 on each machine
+	Verb   Verb
+	Caller int    // see Config.Caller
+	Path   string // at the power loss
+	// LacksSync says that a further sync could have helped: the process has gone on as if the call were durable. Otherwise
+	// its own sync had begun or had failed, or nothing has relied on it yet. A server must survive the loss of such a call.
+	LacksSync bool
+
+	inode *inode
+	slot  slot   // of a change of names
+	life  uint64 // of its process
+	span  disk.Span
+	data  []byte // the end of span; the bytes before it are zeros
+	size  int64  // of the file afterwards
+
+	sync       vfs.Ticket // the first one that covers it, or 0
+	beforeSync uint64     // the newest call when that began
+	isFollowed bool       // by a packet of its process
+	isLost     bool
+}
+
+// callLog is a part of FS. It is empty without Config.Caller.
+type callLog struct {
+	count  uint64
+	all    []*Call // since the last power loss
+	unsent int     // the first of them that no packet has followed
+	ended  vfs.Ticket
+	kept   func([]bool) // during a power loss
+}
+
+func (fs *FS) noteCall(c Call) *Call {
+	fs.calls.count++
+	c.Number, c.life = fs.calls.count, fs.life
+	if c.Verb != Store { // the process has made it at an unknown time
+		c.Caller = fs.config.Caller()
+	}
+	fs.calls.all = append(fs.calls.all, &c)
+	return &c
+}
+
+func (fs *FS) noteName(c *change) {
+	switch {
+	case fs.config.Caller == nil:
+	case c.to.dir == nil:
+		c.call = fs.noteCall(Call{Verb: Removal, inode: c.inode, slot: c.from})
+	case c.from.dir == nil:
+		c.call = fs.noteCall(Call{Verb: Create, inode: c.inode, slot: c.to})
+	default:
+		c.call = fs.noteCall(Call{Verb: Rename, inode: c.inode, slot: c.to})
+	}
+}
+
+// noteBytes takes a call that has changed the bytes between two offsets.
+func (fs *FS) noteBytes(verb Verb, n *inode, from, to int64, data []byte) {
+	if fs.config.Caller != nil && from != to {
+		span := disk.Span{From: min(from, to), To: max(from, to)}
+		n.calls = append(n.calls, fs.noteCall(Call{Verb: verb, inode: n, span: span, data: slices.Clone(data), size: n.data.Size()}))
+	}
+}
+
+// noteSync takes a sync of an inode that is about to begin. n is nil for a sync of all names.
+//
+// On ext4, a sync also covers unrelated names. It is not their own sync if the process has already relied on them.
+func (fs *FS) noteSync(n *inode, s syncing, ticket vfs.Ticket) {
+	if fs.config.Caller == nil {
+		return
+	}
+	cover := func(c *Call) {
+		if c.sync == 0 {
+			c.sync, c.beforeSync = ticket, fs.calls.count
+		}
+	}
+	for i := range fs.journal {
+		c := &fs.journal[i]
+		isRelated := n == nil || s.dir != nil || c.inode == n || c.in(n)
+		if c.call != nil && s.keeps(fs, c) && (isRelated || !c.call.isFollowed) {
+			cover(c.call)
+		}
+	}
+	if s.file == nil {
+		return
+	}
+	for _, c := range s.file.calls {
+		hasCall := func(span disk.Span) bool { return span.From <= c.span.To-int64(len(c.data)) && c.span.To <= span.To }
+		if s.spans == nil || c.Verb == Resize || slices.ContainsFunc(s.spans, hasCall) {
+			cover(c)
+		}
+	}
+}
+
+// noteSyncOfAll is noteSync for FS.Sync, which gives each changed file a ticket.
+func (fs *FS) noteSyncOfAll() {
+	ticket := fs.tickets + 1
+	for _, n := range fs.inodes {
+		if n.dirty {
+			fs.noteSync(n, syncing{file: n}, ticket)
+			ticket++
+		}
+	}
+	fs.noteSync(nil, syncing{upTo: fs.changes}, ticket)
+}
+
+// noteEnd forgets the bytes that a sync has made durable.
+func (fs *FS) noteEnd(s syncing, hasFailed bool) {
+	fs.calls.ended = s.ticket
+	if n := s.file; n != nil && n.calls != nil && !hasFailed {
+		for _, c := range n.calls {
+			if c.sync == s.ticket {
+				c.data = nil
+			}
+		}
+		n.calls = slices.DeleteFunc(n.calls, func(c *Call) bool { return c.sync == s.ticket })
+	}
+}
+
+// NoteSent says that the process has sent a packet to another machine.
+func (fs *FS) NoteSent() {
+	for _, c := range fs.calls.all[fs.calls.unsent:] {
+		c.isFollowed = c.life == fs.life
+	}
+	fs.calls.unsent = len(fs.calls.all)
+}
+
+// LosePower calls cut, which must cut the power of the disk. It returns the calls that this may undo, the oldest first.
+// Those for which spare returns true keep their effect.
+func (fs *FS) LosePower(cut func(), spare func(*Call) bool) (lost []*Call) {
+	paths := fs.paths()
+	isSpared := func(c *Call) bool {
+		c.isLost, c.Path = true, paths.of(c)
+		return spare(c)
+	}
+	var written []fileCopy
+	for _, n := range fs.inodes {
+		if len(n.calls) > 0 {
+			written = append(written, copyOf(n))
+		}
+	}
+	fs.calls.kept = func(kept []bool) { fs.spareNames(kept, isSpared) }
+	cut()
+	for _, before := range written {
+		fs.spareBytes(before, isSpared)
+	}
+	for i, c := range fs.calls.all {
+		if c.isLost {
+			c.LacksSync = fs.lacksSync(c, fs.calls.all[i+1:])
+			lost = append(lost, c)
+		}
+	}
+	fs.calls = callLog{count: fs.calls.count}
+	return lost
+}
+
+// spareNames adds to the changes of names that survive.
+func (fs *FS) spareNames(kept []bool, isSpared func(*Call) bool) {
+	for i := len(kept) - 1; i >= 0; i-- {
+		c := &fs.journal[i]
+		if kept[i] || c.call == nil {
+			continue
+		}
+		kept[i] = isSpared(c.call)
+		for later := i + 1; later < len(kept) && !kept[i]; later++ {
+			kept[i] = kept[later] && fs.buildsOn(&fs.journal[later], c)
+		}
+	}
+}
+
+// lacksSync returns Call.LacksSync. A sync is a call's own unless a change from elsewhere came between them, and has survived.
+func (fs *FS) lacksSync(c *Call, later []*Call) bool {
+	switch {
+	case c.sync != 0 && c.sync <= fs.calls.ended:
+		return false
+	case c.sync == 0 && (c.isFollowed || c.Verb == Store):
+		return true
+	}
+	for _, next := range later {
+		if next.life != c.life || c.sync != 0 && next.Number > c.beforeSync {
+			break
+		}
+		isUnreachable := c.Verb.ChangesName() && next.inode == c.inode
+		if !next.isLost && next.Caller != c.Caller && !isUnreachable {
+			return true
+		}
+	}
+	return false
+}
+
+// pathTable has the names that processes see, by the numbers of their inodes.
+type pathTable map[uint64]string
+
+func (fs *FS) paths() pathTable {
+	all := pathTable{fs.root.number: ""}
+	fs.Peek(func(p Peeked) { all[p.Inode] = p.Path })
+	return all
+}
+
+func (all pathTable) of(c *Call) string {
+	if c.slot.dir != nil {
+		return all[c.slot.dir.number] + "/" + c.slot.name
+	} else if path, exists := all[c.inode.number]; exists {
+		return path
+	}
+	return "a removed file"
+}

@@ -1,0 +1,320 @@
+package cluster
+
+// This file finds the missing sync behind a failure by experiment. A trial repeats the run, and changes only what power losses
+// take: one spares its oldest lost calls, and later ones take nothing. So it equals the run up to that power loss. Bisection
+// finds the call without which the run fails, and with which it passes.
+//
+// Two rules keep other bugs from that name. The call must lack a sync (files.Call.LacksSync). And a trial can pass by luck,
+// because the server goes another way after its restart. So both results must also hold in placebo trials, which go another
+// way on purpose.
+//
+// Then all calls with that name become durable, and the search begins again with what the run still shows.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"raftsim/checker"
+	"raftsim/internal/check/names"
+	"raftsim/internal/engine/linux/files"
+	runs "raftsim/scenarios/world"
+	"raftsim/sim"
+)
+
+// These bound the experiment with one run.
+const (
+	mostCauses     = 3
+	mostTargets    = 3 // violations of one run for which it looks for a cause
+	mostSyncTrials = 40
+	// All trials together have so many steps, or so many times those of the run, whichever is more.
+	trialSteps, trialStepsPerStep = 2_000_000, 12
+	// timeoutsOfATrial is how long a trial goes on after the time of a violation during the faults.
+	timeoutsOfATrial = 4
+	// A border counts if so many placebo pairs agree with it, before one less have not.
+	placebosNeeded = 2
+)
+
+// syncSearch makes the trials for one run.
+type syncSearch struct {
+	world      *world
+	vocabulary *sim.Vocabulary
+	config     runs.Config
+	durable    []string // the causes so far
+	trials     int
+	stepsLeft  int64
+	err        error
+}
+
+// shown is a violation of a run or a trial.
+type shown struct {
+	checker.Violation
+	at    sim.Time
+	until sim.Time // a trial can show it until then
+}
+
+// tried is the result of a trial.
+type tried struct {
+	*syncTrial
+	shows      []shown
+	hasVerdict bool
+}
+
+// shownIn dates the violations of the last run.
+func (w *world) shownIn(o *runs.Outcome) (all []shown) {
+	for _, v := range o.Violations {
+		at, isInFaults := w.workload.When(v)
+		s := shown{Violation: v, at: at, until: sim.Never}
+		if isInFaults && v.Property != checker.Liveness && v.Property != checker.Bound {
+			s.until = at.Add(timeoutsOfATrial * w.file.Timeout)
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+// try makes a trial. Beyond the bounds, or after an error, that shows nothing and has no verdict.
+func (s *syncSearch) try(t *syncTrial) tried {
+	if s.err != nil || s.trials >= mostSyncTrials || s.stepsLeft <= 0 {
+		return tried{syncTrial: t}
+	}
+	renewLimit(s.config)
+	t.durable = s.durable
+	t.hasStacks = t.hasStacks || s.durable != nil
+	further := s.world.changed(difference{trial: t})
+	o, err := further.Run(s.vocabulary, s.config)
+	s.trials++
+	if errors.As(err, new(*sim.StoppedError)) {
+		s.err = err
+	}
+	if err != nil { // such as a call that the simulator lacks, on a path that the run did not take
+		return tried{syncTrial: t}
+	}
+	s.stepsLeft -= int64(o.Steps)
+	return tried{syncTrial: t, shows: further.shownIn(o), hasVerdict: o.CutOff == "" && o.Unfinished == nil && o.Judgement.Inconclusive == 0}
+}
+
+// has reports whether a trial fails in the same way. The name of a wrong response or a crash also says what power losses took, so
+// it would change from trial to trial.
+func (t tried) has(v shown) bool {
+	return slices.ContainsFunc(t.shows, func(o shown) bool {
+		if v.Property == checker.Crash {
+			return cmp.Or(names.In(o.Violation, names.Commit57fe1b96), o.Identity()) == cmp.Or(names.In(v.Violation, names.Commit57fe1b96), v.Identity())
+		}
+		return o.Signature() == v.Signature() && o.Harm.AfterRestart == v.Harm.AfterRestart
+	})
+}
+
+// repeats reports whether a trial has the same violation, about the same operation or server.
+func (t tried) repeats(v shown) bool {
+	return slices.ContainsFunc(t.shows, func(o shown) bool {
+		return o.Identity() == v.Identity() && o.Node == v.Node && o.Against.Operations[0] == v.Against.Operations[0]
+	})
+}
+
+// newIn returns the first violation of a trial that a trial without any loss lacks, or nil.
+func (t tried) newIn(lossless tried) *shown {
+	if at := slices.IndexFunc(t.shows, func(v shown) bool { return !lossless.has(v) }); at >= 0 {
+		return &t.shows[at]
+	}
+	return nil
+}
+
+// suspect is a series of lost calls that would get the same blame.
+type suspect struct {
+	loss        int
+	first, last *files.Call
+}
+
+// suspectsBefore returns the lost calls in the order in which trials spare them: those of the newest power loss first.
+func (t *syncTrial) suspectsBefore(at sim.Time) (all []suspect) {
+	for i, loss := range slices.Backward(t.losses) {
+		for j, c := range loss.lost {
+			switch {
+			case loss.at > at:
+			case j > 0 && haveSameBlame(loss.lost[j-1], c):
+				all[len(all)-1].last = c
+			default:
+				all = append(all, suspect{loss: i + 1, first: c, last: c})
+			}
+		}
+	}
+	return all
+}
+
+func haveSameBlame(a, b *files.Call) bool {
+	isSameCall := a.Caller == b.Caller && a.Verb == b.Verb && a.Path == b.Path
+	return a.LacksSync == b.LacksSync && (isSameCall || !a.LacksSync)
+}
+
+// cause is a missing sync that trials have shown.
+type cause struct {
+	checker.MissingSync
+	symptom  shown // of the trial that loses the call
+	lossless tried
+}
+
+// find looks for the cause of a violation. trace is its run with stacks, at least until that violation. mayBeOther says that
+// no loss has caused it, so a later violation is worth a try.
+func (s *syncSearch) find(v shown, trace *syncTrial) (found *cause, mayBeOther bool) {
+	suspects := trace.suspectsBefore(v.at)
+	if !slices.ContainsFunc(suspects, func(c suspect) bool { return c.last.LacksSync }) {
+		return nil, true
+	}
+	sparing := func(b border) tried { return s.try(&syncTrial{border: b, until: v.until}) }
+	lossless := sparing(border{loss: suspects[len(suspects)-1].loss, upTo: allCalls})
+	if !lossless.hasVerdict || lossless.has(v) {
+		return nil, lossless.hasVerdict
+	}
+	passes := func(b border) bool {
+		t := sparing(b)
+		return t.hasVerdict && t.newIn(lossless) == nil
+	}
+	for len(suspects) > 1 {
+		half := len(suspects) / 2
+		if last := suspects[half-1]; passes(border{loss: last.loss, upTo: last.last.Number}) {
+			suspects = suspects[:half]
+		} else {
+			suspects = suspects[half:]
+		}
+	}
+	call := suspects[0]
+	if !call.last.LacksSync {
+		return nil, false
+	}
+	found = &cause{MissingSync: trace.missingSync(call.last, trace.losses[call.loss-1]), lossless: lossless}
+	for agree, disagree := 0, 0; agree < placebosNeeded; {
+		placebo := agree + disagree + 1
+		symptom := sparing(border{loss: call.loss, upTo: call.first.Number - 1, placebo: placebo}).newIn(lossless)
+		if symptom != nil && passes(border{loss: call.loss, upTo: call.last.Number, placebo: placebo}) {
+			found.symptom = *symptom
+			agree++
+		} else if disagree++; disagree == placebosNeeded {
+			return nil, false
+		}
+	}
+	return found, false
+}
+
+// findFirst returns the cause of the first violation that a loss has caused, or nil. trace may be nil.
+func (s *syncSearch) findFirst(shows []shown, trace *syncTrial) *cause {
+	for _, v := range shows[:min(len(shows), mostTargets)] {
+		if v.at < s.world.counts.firstPowerLoss && s.durable == nil {
+			continue
+		}
+		if trace == nil || trace.until < v.at {
+			trace = s.try(&syncTrial{hasStacks: true, until: v.at}).syncTrial
+		}
+		if found, mayBeOther := s.find(v, trace); !mayBeOther {
+			return found
+		}
+	}
+	return nil
+}
+
+// experiment is the result for one run.
+type experiment struct {
+	causes  []checker.MissingSync // by violation
+	further []checker.Violation   // that only trials show
+}
+
+// explain gives each violation the first cause without which it goes away.
+func (s *syncSearch) explain(original []shown) (e experiment) {
+	e.causes = make([]checker.MissingSync, len(original))
+	rest := tried{shows: original}
+	for len(s.durable) < mostCauses {
+		c := s.findFirst(rest.shows, rest.syncTrial)
+		if c == nil {
+			break
+		}
+		s.durable = append(s.durable, c.Identity)
+		rest = s.try(&syncTrial{until: sim.Never})
+		c.Trials, c.IsUnchecked = s.trials, !rest.hasVerdict
+		isUsed := false
+		for i, v := range original {
+			mayFollow := v.at >= sim.Time(c.At) && !c.lossless.has(v)
+			if e.causes[i].Identity == "" && mayFollow && !rest.repeats(v) {
+				e.causes[i], isUsed = c.MissingSync, true
+			}
+		}
+		if !isUsed {
+			e.further = append(e.further, ofTrial(c.symptom.Violation, c.MissingSync))
+		}
+	}
+	for _, v := range rest.shows {
+		isListed := false
+		for i, o := range original {
+			isListed = isListed || o.Identity() == v.Identity() && e.causes[i].Identity == ""
+		}
+		if !isListed {
+			e.further = append(e.further, ofTrial(v.Violation, checker.MissingSync{}))
+		}
+	}
+	return e
+}
+
+// ofTrial returns a violation of a trial as one of the run, whose record lacks its steps and operations.
+func ofTrial(v checker.Violation, cause checker.MissingSync) checker.Violation {
+	v.MissingSync, v.MissingSync.InTrial = cause, true
+	v.Step, v.At, v.Against, v.Repeats = 0, 0, checker.Evidence{}, ""
+	v.Detail = fmt.Sprintf("once the other missing syncs of this run are added, it fails in another way: %s", v.Detail)
+	v.Parts = checker.Parts{Headline: v.Parts.Headline}
+	return v
+}
+
+// addCauses makes the experiment for a failing run. The searches for smaller and similar cases follow only the symptom.
+func (w *world) addCauses(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) error {
+	isSearch := c.NoCauses || c.NoDigest || c.Until != ""
+	if len(o.Violations) == 0 || o.Counts.PowerLosses == 0 || isSearch || w.overLimit || w.debugStop != nil {
+		return nil
+	}
+	key := experimentKey{programs: w.programs, digest: o.Digest, violations: len(o.Violations)}
+	e, isKnown := experiments.load(key)
+	if !isKnown {
+		c = forFurtherRun(c)
+		c.EarlyEnd, c.Expected = w.config.EarlyEnd, nil
+		s := &syncSearch{world: w, vocabulary: v, config: c, stepsLeft: max(trialSteps, trialStepsPerStep*int64(o.Steps))}
+		if e = s.explain(w.shownIn(o)); s.err != nil {
+			return s.err
+		}
+		experiments.store(key, e)
+	}
+	for i := range o.Violations {
+		o.Violations[i].MissingSync = e.causes[i]
+	}
+	o.Violations = slices.Concat(o.Violations, e.further)
+	return nil
+}
+
+// experiments saves the trials when a campaign repeats a run: to confirm it, to pin it, and to explain it.
+var experiments experimentCache
+
+type experimentKey struct {
+	programs   *System
+	digest     uint64
+	violations int
+}
+
+type experimentCache struct {
+	mu  sync.Mutex
+	all map[experimentKey]experiment
+}
+
+func (c *experimentCache) load(key experimentKey) (experiment, bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e, isKnown := c.all[key]
+	return e, isKnown
+}
+
+func (c *experimentCache) store(key experimentKey, e experiment) {
+	const most = 4096
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.all == nil || len(c.all) == most {
+		c.all = map[experimentKey]experiment{}
+	}
+	c.all[key] = e
+}

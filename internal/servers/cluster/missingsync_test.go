@@ -1,0 +1,224 @@
+//go:build linux && amd64
+
+package cluster
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"raftsim/internal/check/names"
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/kind"
+	"raftsim/internal/servers/clusterfile"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/explain"
+	"raftsim/scenarios/shrink"
+)
+
+const (
+	lostRename = "DUR/missing-sync: the rename in main.put, called by main.serve"
+	lostWrite  = "DUR/missing-sync: the write in main.put, called by main.serve"
+	lostDelete = "DUR/missing-sync: the creation in main.remove, called by main.serve"
+	lostValue  = "LIN/not-linearizable: a write was lost after a power loss"
+
+	blamedDelete = "LIN/not-linearizable: get saw a delete that had no effect"
+)
+
+// writesAndDeletes is what the client of withBugs does before lossOfPower.
+var writesAndDeletes = []string{
+	"op c1 t0 = put k0 at n1 from 20ms", "op c1 t1 = put k1 at n1 from 40ms", "op c1 t2 = delete k1 at n1 from 200ms",
+}
+
+// caseWithBugs returns a case of testdata/causes with only the listed operations.
+func caseWithBugs(t *testing.T, bugs string, lines ...string) (*scenarios.Catalogue, *scenarios.Case) {
+	t.Helper()
+	testlevel.Costly(t, "builds programs")
+	f, err := clusterfile.Parse("cluster.toml", []byte(`version = 1
+faults = { timeout = "200ms", recovery = "3s" }
+[[client]]
+http = 8000
+get = "GET /?k=${key}"
+put = "PUT /?k=${key}&v=${value}"
+delete = "DELETE /?k=${key}"
+missing = [404]
+no_effect = [409]
+[[server]]
+dir = "testdata/causes"
+package = "."
+ready = { port = 8000 }
+`), faultsOfFiles())
+	s := &System{serverArgs: strings.Fields(bugs), file: f}
+	if err == nil {
+		err = s.Compile(t.Context())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	cat := catalogueOf(t, s)
+	text := strings.NewReplacer("runtime = 2", fmt.Sprint("behaviour = ", behaviour.Newest), "[cluster]", "operations = 'listed'\n[cluster]").Replace(seedFile(s, time.Second, lines...))
+	file, err := cat.ParseSeedFile("test.seed", []byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return cat, file.Case
+}
+
+func withBugs(t *testing.T, bugs string, lines ...string) trial {
+	t.Helper()
+	cat, c := caseWithBugs(t, bugs, lines...)
+	rec, res, err := scenarios.NewRunner(cat).Record(c, nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return trial{res, rec}
+}
+
+func (r trial) findings() (all []string) {
+	for _, v := range r.Violations {
+		all = append(all, names.Of(v))
+	}
+	return slices.Compact(slices.Sorted(slices.Values(all)))
+}
+
+func TestAnExperimentNamesEachMissingSync(t *testing.T) {
+	for bugs, want := range map[string][]string{
+		"":              nil,
+		"rename":        {lostRename},
+		"write":         {lostWrite},
+		"delete":        {lostDelete},
+		"rename write":  {lostRename, lostWrite},
+		"rename delete": {lostDelete, lostRename},
+	} {
+		if got := withBugs(t, bugs, append(writesAndDeletes, lossOfPower)...).findings(); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", bugs, got, want)
+		}
+	}
+}
+
+func TestOtherBugsAreNotBlamedOnASync(t *testing.T) {
+	for bug, fault := range map[string]string{
+		"forgets":        lossOfPower, // the power loss also takes the harmless file pid
+		"fears-new":      "power n1 sync t1 #2 = for 10ms\nnames n1 t1 = first 500",
+		"ignores-errors": "sync-fails n1 #1 = yes\n" + lossOfPower,
+	} {
+		r := withBugs(t, bug, append(writesAndDeletes, fault)...)
+		if r.Verdict != scenarios.Violation || slices.ContainsFunc(r.findings(), names.IsMissingSync) {
+			t.Errorf("%s: %v %q", bug, r.Verdict, r.findings())
+		}
+	}
+}
+
+func TestExplainHasTheLineOfTheCall(t *testing.T) {
+	source, err := os.ReadFile("testdata/causes/main.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	before, _, _ := strings.Cut(string(source), "// the line of the rename")
+	line := strings.Count(before, "\n") + 1
+	r := withBugs(t, "rename", append(writesAndDeletes, lossOfPower)...)
+	if m := r.Violations[0].MissingSync; m.Function != "main.put" || m.File != "main.go" || m.Line != line || m.Needs != "folder" {
+		t.Errorf("got %+v, want line %d", m, line)
+	}
+	e, err := explain.FromRecord(r.record, lostRename)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var text strings.Builder
+	e.Write(&text, explain.TextOptions{})
+	if !strings.Contains(text.String(), fmt.Sprintf("(main.go:%d)", line)) {
+		t.Error(text.String())
+	}
+}
+
+func TestAnEntryCoversOneMissingSync(t *testing.T) {
+	entry := func(name string) string { return strings.Join(campaign.KnownLines(name), "\n") + "\n" }
+	older := fmt.Sprintf("[[known]]\nfinding = %q\nreason = 'x'\nexact = true", lostValue)
+	for _, c := range []struct {
+		bugs, list string
+		want       scenarios.Verdict
+	}{
+		{"rename", entry(lostRename), scenarios.Pass},
+		{"rename", entry(lostValue), scenarios.Violation},
+		{"rename", older, scenarios.Pass},
+		{"rename delete", entry(lostRename), scenarios.Violation},
+		{"rename delete", entry(lostDelete), scenarios.Violation},
+		{"rename delete", entry(lostDelete) + entry(lostRename), scenarios.Pass},
+		{"rename write", entry(lostRename), scenarios.Violation},
+		{"rename write", older, scenarios.Pass},
+		{"rename forgets", entry(lostRename), scenarios.Violation},
+	} {
+		var known campaign.Known
+		if err := known.Parse(nil, "known.toml", []byte(c.list)); err != nil {
+			t.Fatal(err)
+		}
+		r := withBugs(t, c.bugs, append(writesAndDeletes, lossOfPower)...)
+		if known.Accept("mixed", r.Result, time.Now()); r.Verdict != c.want {
+			t.Errorf("%s with %s: %v %q", c.bugs, c.list, r.Verdict, r.findings())
+		}
+	}
+}
+
+func TestLocksNameAStandstill(t *testing.T) {
+	for bug, want := range map[string]string{
+		"lock-order":  "a deadlock in main.flush and main.put and main.serve and main.size",
+		"locks-twice": "a deadlock in main.serve and main.size",
+		"holds-lock":  "a lock is held by main.flush, which waits in main.flush",
+	} {
+		v := withBugs(t, bug, writesAndDeletes...).Violations[0]
+		old := campaign.KnownEntry{Rule: v.Signature(), Finding: v.Signature() + ": without faults", Exact: true}
+		if v.Mark != want || !old.Matches("mixed", v) {
+			t.Errorf("%s: %q, formerly %q", bug, v.Identity(), v.Older)
+		}
+	}
+}
+
+func TestAnUnsentDeleteGetsNoBlame(t *testing.T) {
+	r := withBugs(t, "drops-key", "op c1 t0 = put k0 at n1 from 20ms", "op c1 t1 = delete k0 at n1 from 300ms", "op c1 t2 = get k0 at n1 from 800ms")
+	r.first(t, "c1", kind.Abandoned, "it had no effect")
+	if got := strings.Join(r.findings(), "; "); got == "" || strings.Contains(got, "delete") {
+		t.Errorf("got %q", got)
+	}
+	if !r.Violations[0].HasIdentity(blamedDelete) {
+		t.Errorf("an older entry no longer covers %+v", r.Violations[0])
+	}
+}
+
+func TestAFurtherRunDecidesOnARefusedDelete(t *testing.T) {
+	const put, remove = "op c1 t0 = put k0 at n1 from 20ms", "op c1 t1 = delete k0 at n1 from 60ms"
+	for _, c := range []struct{ bugs, line, want string }{
+		{"refuses-delete", "op c1 t2 = get k0 at n1 from 800ms", blamedDelete},
+		{"refuses-delete", lossOfPower, blamedDelete},
+		{"refuses-delete keeps-deleted drops-key", "op c1 t2 = get k0 at n1 from 800ms", "LIN/not-linearizable: get saw an old value"},
+		{"refuses-delete keeps-deleted rename", lossOfPower, lostRename},
+	} {
+		if got := withBugs(t, c.bugs, put, remove, c.line).findings(); !slices.Equal(got, []string{c.want}) {
+			t.Errorf("%s with %s: got %q", c.bugs, c.line, got)
+		}
+	}
+}
+
+func TestEachDiskErrorIsAnEvent(t *testing.T) {
+	for fault, want := range map[string]string{
+		"read-errors n1 #0 = at 300ms for 400ms running": "read of values/k0: input/output error",
+		"sync-fails n1 #1 = yes":                         "fsync of values/new: input/output error",
+	} {
+		withBugs(t, "", append(writesAndDeletes, fault, "op c1 t3 = get k0 at n1 from 400ms")...).first(t, "n1", kind.Told, want)
+	}
+}
+
+func TestASmallCaseHasOnlyTheWriteThatIsLost(t *testing.T) {
+	cat, c := caseWithBugs(t, "rename", "bulk #0 = at 10ms 40 writes over 400ms", lossOfPower)
+	small, err := shrink.Do(t.Context(), shrink.Config{Catalogue: cat, Case: c, Identity: lostRename, Workers: 1, Runs: 15})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if small.After.Faults != 1 || small.After.Operations > 2 || small.Identity != lostValue {
+		t.Errorf("%s: %v", small.Identity, small.After)
+	}
+}

@@ -1,0 +1,127 @@
+package cluster
+
+// This file has what a trial of missingsync.go changes in a run, and what it learns.
+
+import (
+	"math"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/check/names"
+	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/engine/native"
+	"raftsim/sim"
+)
+
+// syncTrial is a further run in which power losses take less.
+type syncTrial struct {
+	border
+	durable   []string // the names of the calls that survive each power loss
+	until     sim.Time // the run ends then
+	hasStacks bool     // it reads the stack of each call
+
+	stacks native.StackTable
+	frames map[int][]native.Call // by the number of a stack
+	losses []powerLoss
+}
+
+// border says that one power loss spares its calls up to a number, and that later ones take nothing.
+type border struct {
+	loss    int // from 1 in the whole run; 0 changes no power loss
+	upTo    uint64
+	placebo int // above 0: the server starts a little later, and with other random numbers
+}
+
+const (
+	allCalls     = math.MaxUint64
+	placeboDelay = 1300 * time.Microsecond
+)
+
+type powerLoss struct {
+	at     sim.Time
+	server sim.ProcID
+	lost   []*files.Call
+}
+
+// callers returns the files.Config.Caller of a machine.
+func (n *node) callers() func() int {
+	t := n.world.trial
+	if t == nil || n.isClient() {
+		return nil
+	}
+	return func() int {
+		if !t.hasStacks || !n.up() {
+			return 0
+		}
+		return t.stacks.Add(n.life.process)
+	}
+}
+
+func (n *node) losePower() {
+	t := n.world.trial
+	if t == nil {
+		n.EndProcess()
+		return
+	}
+	number := len(t.losses) + 1
+	lost := n.files.LosePower(n.EndProcess, func(c *files.Call) bool {
+		isBeyond := t.loss > 0 && (number > t.loss || number == t.loss && c.Number <= t.upTo)
+		return isBeyond || t.durable != nil && slices.Contains(t.durable, names.MissingSync(t.diskCall(c)))
+	})
+	t.losses = append(t.losses, powerLoss{at: n.world.stage.Kernel.Now(), server: n.Proc, lost: lost})
+	if number == t.loss {
+		n.Downtime += time.Duration(t.placebo) * placeboDelay
+		n.placebo = uint64(t.placebo)
+	}
+}
+
+// endTrial ends a trial at its time.
+func (w *world) endTrial() {
+	if w.trial != nil && !w.closing && w.stage.Kernel.Now() >= w.trial.until {
+		w.endedEarly = true
+		w.finish()
+	}
+}
+
+func (t *syncTrial) framesOf(c *files.Call) []native.Call {
+	if t.frames == nil {
+		t.frames = map[int][]native.Call{}
+	}
+	if _, isKnown := t.frames[c.Caller]; !isKnown {
+		t.frames[c.Caller] = t.stacks.Stack(c.Caller).Named()
+	}
+	return t.frames[c.Caller]
+}
+
+func (t *syncTrial) diskCall(c *files.Call) names.DiskCall {
+	call := names.DiskCall{Verb: string(c.Verb), Path: c.Path}
+	for _, f := range t.framesOf(c) {
+		call.Frames = append(call.Frames, names.Frame{Package: f.Package, Function: f.Function})
+		call.IsInC = call.IsInC || f.IsInC()
+	}
+	return call
+}
+
+// missingSync describes a call that a power loss has undone.
+func (t *syncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSync {
+	const mostShown = 3
+	call := t.diskCall(c)
+	m := checker.MissingSync{Identity: names.MissingSync(call), Call: call.Verb, Path: c.Path, Needs: "file", Node: uint64(loss.server), At: int64(loss.at)}
+	if c.Verb.ChangesName() {
+		m.Needs = "folder"
+	}
+	frames := t.framesOf(c)[call.Wrappers():]
+	if len(frames) == 0 {
+		return m
+	}
+	m.Function, m.File, m.Line = frames[0].Name(), path.Base(frames[0].File), frames[0].Line
+	var shown []string
+	for _, f := range frames[:min(len(frames), mostShown)] {
+		shown = append(shown, f.String())
+	}
+	m.Stack = strings.Join(shown, ", called by ")
+	return m
+}
