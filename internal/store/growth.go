@@ -4,7 +4,6 @@ package store
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -14,7 +13,7 @@ import (
 
 // Growth is a clear rise in the rate of a known finding.
 type Growth struct {
-	Before Fraction `json:"before"` // failing runs of all runs, with earlier builds or as accepted
+	Before Fraction `json:"before"` // failing runs of all runs, with earlier builds
 	Now    Fraction `json:"now"`    // in the last night
 	Place  string   `json:"place"`  // of its entry
 }
@@ -24,101 +23,138 @@ func (g *Growth) String() string {
 		g.Now.Num, g.Now.Den, g.Before.Num, g.Before.Den, g.Place)
 }
 
-// A rise is clear if the rate has at least doubled, and if chance gives so many of all failing runs to the new build less often than this.
+// A rise is clear if the rate has at least doubled, and if chance gives so many of all failing runs to the new build less often
+// than falseAlarms. The comparisons of one night share that bound.
 const (
 	leastGrowth = 2
 	falseAlarms = 1e-4
+	comparisons = 2
 )
 
 // setting has all that changes the rate of a finding, except the programs under test and the known list.
 type setting struct {
 	place
 	search, runtime, naming int
-	raftsim                 string
-	demands                 string // the Scope and the Checks
+	raftsim, scope          string
 }
 
 func (p *planFiles) settingOf(scenario string) setting {
 	return setting{
-		place: placeOf(scenario, p.Set, p.Build), search: p.Build.Search, runtime: p.Build.Runtime, naming: p.Tally.Naming, raftsim: p.Tally.Simulator,
-		demands: fmt.Sprint(p.Scopes[scenario], p.Checks[scenario]),
+		place: placeOf(scenario, p.Set, p.Build), search: p.Build.Search, runtime: p.Build.Runtime, naming: p.Tally.Naming,
+		raftsim: p.Tally.Simulator, scope: fmt.Sprint(p.Scopes[scenario]),
 	}
 }
 
-// rates has the runs since a finding is known, by their first seed. Runs with the same seeds mostly repeat each other, so they count once.
-type rates map[string]rateOfBuild
-
-type rateOfBuild struct {
-	Fraction
-	programs string
-}
-
-// without adds up the runs of all other programs.
-func (r rates) without(programs string) (sum Fraction) {
-	for _, one := range r {
-		if one.programs != programs {
-			sum = Fraction{Num: plus(sum.Num, one.Num), Den: plus(sum.Den, one.Den)}
+// noteSettings keeps the plans of a night for later comparisons.
+func (m *memory) noteSettings(c *contents) {
+	for _, p := range c.plans {
+		if p.Tally.Simulator == "" {
+			continue
+		}
+		for scenario := range p.Tally.Scenarios {
+			at := p.settingOf(scenario)
+			m.plans[at] = append(m.plans[at], p)
 		}
 	}
-	return sum
+}
+
+// rate is that of one finding in one scenario of a plan.
+type rate struct {
+	Fraction      // zero if the plan says nothing about the finding, or if the finding has grown in it
+	isListed bool // otherwise each failing run counts, because another finding may have hidden this one
+}
+
+// ratedRuns are those of one scenario of a plan.
+type ratedRuns struct {
+	plan     *planFiles
+	scenario string
 }
 
 // compareRates takes a night. A rate that has grown does not join the earlier ones, so each later night reports it again.
-// Cores are left out: their program includes raftsim, so an upgrade would look like a change of the user's code.
-func (t *track) compareRates(c *contents) {
+func (t *track) compareRates(c *contents, earlier map[setting][]*planFiles) {
 	t.Growth = nil
-	if t.Entry == nil || t.State != Known && t.State != NotSeen {
-		t.rates = nil
-	}
 	if t.Entry == nil || names.HasCause(t.Identity) {
 		return
 	}
 	for _, p := range c.plans {
-		at := slices.IndexFunc(p.Known, func(e Entry) bool { return e.key() == t.Entry.key() })
-		if at < 0 || p.Build.Programs == "" || p.Tally.Simulator == "" {
+		for _, s := range p.Tally.Sightings {
+			if s.Identity == t.Identity && s.Known != "" {
+				t.compareRate(ratedRuns{plan: p, scenario: s.Scenario}, p.entry(s.Known), earlier[p.settingOf(s.Scenario)])
+			}
+		}
+	}
+}
+
+func (t *track) compareRate(runs ratedRuns, entry *Entry, earlier []*planFiles) {
+	now := t.rateIn(runs).Fraction
+	isAccepted := entry.Rate.Den > 0 && !hasGrown(entry.Rate, now)
+	for _, before := range t.ratesBefore(runs, earlier) {
+		if hasGrown(before, now) && !isAccepted {
+			t.Growth, t.Counts = &Growth{Before: before, Now: now, Place: entry.Place}, true
+			t.rates[runs] = rate{}
+			return
+		}
+	}
+}
+
+// ratesBefore returns the rate with all other programs, which shows a slow rise, and that with the last of them, which shows
+// a rise after a partial fix. Runs with the same first seed mostly repeat each other, so they count once.
+func (t *track) ratesBefore(now ratedRuns, earlier []*planFiles) [comparisons]Fraction {
+	var all, last Fraction
+	hasListed, byFirstSeed := false, map[string]Fraction{}
+	for _, p := range earlier {
+		r := t.rateIn(ratedRuns{plan: p, scenario: now.scenario})
+		if r.Den == 0 || p.Build.programs() == now.plan.Build.programs() {
 			continue
 		}
-		for _, scenario := range slices.Sorted(maps.Keys(p.Tally.Scenarios)) {
-			t.compareRate(p, scenario, &p.Known[at])
+		if r.isListed || !hasListed {
+			last, hasListed = r.Fraction, r.isListed
+		}
+		if first, _, _ := strings.Cut(p.Seeds, "-"); r.isListed && r.Den > byFirstSeed[first].Den {
+			byFirstSeed[first] = r.Fraction
 		}
 	}
+	for _, r := range byFirstSeed {
+		all = Fraction{Num: plus(all.Num, r.Num), Den: plus(all.Den, r.Den)}
+	}
+	return [...]Fraction{all, last}
 }
 
-func (t *track) compareRate(p *planFiles, scenario string, entry *Entry) {
-	now, at := p.rateOf(t.Identity, scenario), p.settingOf(scenario)
-	before := t.rates[at].without(p.Build.Programs)
-	if before.Den > 0 && before.exceededBy(entry.Rate.Num, entry.Rate.Den) {
-		before = entry.Rate
-	}
-	if hasGrown(before, now) {
-		t.Growth, t.Counts = &Growth{Before: before, Now: now, Place: entry.Place}, true
-		return
-	}
+func (t *track) rateIn(runs ratedRuns) rate {
 	if t.rates == nil {
-		t.rates = map[setting]rates{}
+		t.rates = map[ratedRuns]rate{}
 	}
-	if t.rates[at] == nil {
-		t.rates[at] = rates{}
+	if _, isKnown := t.rates[runs]; !isKnown {
+		t.rates[runs] = runs.rateOf(t.Identity, t.Entry)
 	}
-	if first, _, _ := strings.Cut(p.Seeds, "-"); now.Den >= t.rates[at][first].Den {
-		t.rates[at][first] = rateOfBuild{Fraction: now, programs: p.Build.Programs}
-	}
+	return t.rates[runs]
 }
 
-// rateOf leaves out the runs that another finding has ended, so the fix of that one does not look like growth.
-func (p *PlanResult) rateOf(identity, scenario string) (rate Fraction) {
-	for _, s := range p.Tally.Sightings {
-		if s.Identity == identity && s.Scenario == scenario && s.Known != "" {
-			rate.Num = plus(rate.Num, s.Runs)
+// rateOf leaves out the runs that another finding has ended, so the fix of that one does not look like growth. A plan that has
+// neither the finding nor its entry may be older than the known bug, and gets no rate.
+func (r ratedRuns) rateOf(identity string, entry *Entry) rate {
+	var listed, unlisted uint64
+	for _, s := range r.plan.Tally.Sightings {
+		switch {
+		case s.Identity != identity || s.Scenario != r.scenario:
+		case s.Known == "":
+			unlisted = plus(unlisted, s.Runs)
+		default:
+			listed = plus(listed, s.Runs)
 		}
 	}
-	runs := p.Tally.Scenarios[scenario]
+	runs := r.plan.Tally.Scenarios[r.scenario]
 	whole := runs.Passed - min(runs.CutShort, runs.Passed)
 	if CutsShort(identity) {
-		whole = plus(whole, rate.Num)
+		whole = plus(whole, listed)
 	}
-	rate.Den = max(whole, rate.Num)
-	return rate
+	switch hasEntry := slices.ContainsFunc(r.plan.Known, func(e Entry) bool { return e.key() == entry.key() }); {
+	case listed == 0 && unlisted > 0:
+		return rate{Fraction: Fraction{Num: runs.Violated, Den: plus(whole, runs.Violated)}}
+	case listed == 0 && !hasEntry:
+		return rate{}
+	}
+	return rate{Fraction: Fraction{Num: listed, Den: max(whole, listed)}, isListed: true}
 }
 
 func hasGrown(before, now Fraction) bool {
@@ -126,7 +162,7 @@ func hasGrown(before, now Fraction) bool {
 		return false
 	}
 	hasDoubled := float64(now.Num)*float64(before.Den) >= leastGrowth*float64(before.Num)*float64(now.Den)
-	return hasDoubled && chanceOf(before, now) < falseAlarms
+	return hasDoubled && chanceOf(before, now) < falseAlarms/comparisons
 }
 
 // chanceOf is Fisher's exact test with one side: the probability of at least so many failing runs now, if both builds have one rate.
@@ -140,7 +176,8 @@ func chanceOf(before, now Fraction) (sum float64) {
 	earlier, later, failing := float64(before.Den), float64(now.Den), float64(before.Num)+float64(now.Num)
 	for k := float64(now.Num); k <= min(failing, later); k++ {
 		term := math.Exp(logChoices(later, k) + logChoices(earlier, failing-k) - logChoices(earlier+later, failing))
-		if sum += term; term <= sum*1e-9 { // the terms fall from here on
+		sum += term
+		if term <= sum*1e-9 { // the terms fall from here on
 			break
 		}
 	}

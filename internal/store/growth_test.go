@@ -8,6 +8,14 @@ import (
 func TestAKnownFindingThatGrowsIsNews(t *testing.T) {
 	const symptom, cause = "LIN/not-linearizable: get saw an old value", "DUR/missing-sync: the write in main.put"
 	accepted := func(c *Checkpoint) { c.Plan.Known[0].Rate = Fraction{Num: 56, Den: 60} }
+	unlisted := func(hits uint64) change {
+		return func(c *Checkpoint) {
+			c.Plan.Known = nil
+			if hits > 0 {
+				c.show(symptom, "calm", hits, "")
+			}
+		}
+	}
 	type night struct {
 		hits   uint64
 		change change
@@ -20,6 +28,14 @@ func TestAKnownFindingThatGrowsIsNews(t *testing.T) {
 		"a new frequent bug":       {symptom, []night{{hits: 4}, {hits: 56}}, true},
 		"the night after it":       {symptom, []night{{hits: 4}, {hits: 56}, {hits: 55}}, true},
 		"after nights without it":  {symptom, []night{{hits: 1}, {}, {hits: 30}}, true},
+		"listed, but never seen":   {symptom, []night{{}, {hits: 30}}, true},
+		"listed with its bug":      {symptom, []night{{change: unlisted(0)}, {hits: 30}}, false},
+		"listed after a red night": {symptom, []night{{change: unlisted(0)}, {change: unlisted(30)}, {hits: 30}}, false},
+		"listed with a second bug": {symptom, []night{{change: unlisted(4)}, {hits: 56}}, true},
+		"a slow rise":              {symptom, []night{{hits: 4}, {hits: 8}, {hits: 15}, {hits: 29}}, true},
+		"after a partial fix":      {symptom, []night{{hits: 50}, {hits: 50}, {hits: 4}, {hits: 56}}, true},
+		"in a core":                {symptom, []night{{4, programs("")}, {56, programs("")}}, true},
+		"with another test":        {symptom, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Plan.Checks = map[string]Checks{"calm": {"TestB": "1"}} }}}, true},
 		"chance":                   {symptom, []night{{hits: 4}, {hits: 12}}, false},
 		"an accepted rate":         {symptom, []night{{hits: 4}, {hits: 56}, {hits: 55, change: accepted}}, false},
 		"the same programs":        {symptom, []night{{4, programs("a")}, {56, programs("a")}}, false},
@@ -66,7 +82,7 @@ func TestFalseAlarmsOfGrowthAreRare(t *testing.T) {
 				}
 			}
 		}
-		if alarms == 0 || alarms > falseAlarms {
+		if alarms == 0 || comparisons*alarms > falseAlarms {
 			t.Errorf("rate %v: false alarms have the probability %v", rate, alarms)
 		}
 	}

@@ -25,12 +25,13 @@ type memory struct {
 	silent   map[string]bool           // by Case.ID: its last replay did not show its finding
 	hidden   map[Entry]map[string]bool // by Entry.key: identities
 	accepted map[Entry]uint64          // by Entry.key: runs in the latest night
+	plans    map[setting][]*planFiles  // of the earlier nights; see growth.go
 }
 
 func newMemory(nights int) *memory {
 	return &memory{
 		nights: nights, tracks: map[string]*track{}, shelf: shelf{}, silent: map[string]bool{},
-		hidden: map[Entry]map[string]bool{}, accepted: map[Entry]uint64{},
+		hidden: map[Entry]map[string]bool{}, accepted: map[Entry]uint64{}, plans: map[setting][]*planFiles{},
 	}
 }
 
@@ -70,7 +71,7 @@ type track struct {
 	upgraded    map[string]bool     // with renamed: the builds of the first night with new names
 	earlier     []string            // see Tally.Earlier
 	wasOpen     bool                // a night has shown one of those names, and it was not fixed
-	rates       map[setting]rates   // see growth.go
+	rates       map[ratedRuns]rate  // see growth.go
 	hadFormer   bool                // an earlier version gave it another identity
 }
 
@@ -136,11 +137,12 @@ func (m *memory) add(i int, c *contents) (counting []Finding) {
 		} else {
 			t.miss(c)
 		}
-		t.compareRates(c)
+		t.compareRates(c, m.plans)
 		if t.Nights[i].State = t.State; t.Counts && !t.renamed {
 			counting = append(counting, t.Finding)
 		}
 	}
+	m.noteSettings(c)
 	slices.SortFunc(counting, gravestFirst)
 	return counting
 }

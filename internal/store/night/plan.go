@@ -1,6 +1,7 @@
 package night
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -9,6 +10,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -117,6 +119,18 @@ func programsOf(build string) string {
 	programs, _, _ := strings.Cut(build, "+")
 	return programs
 }
+
+// simulator returns store.Tally.Simulator. A raftsim from a folder has no version, so the digest of a built-in run stands for its search.
+var simulator = sync.OnceValue(func() string {
+	own := campaign.ReadBuild()
+	name := fmt.Sprintf("%s, behaviour %d", cmp.Or(own.Raftsim, own.Module), behaviour.Newest)
+	cat, _ := scenarios.NewCatalogue(scenarios.Builtin()...) // only the scenarios of a user can be wrong
+	c, _ := cat.Case("mixed", 1)
+	if res, err := scenarios.Run(c); err == nil {
+		name += ", " + scenarios.FormatDigest(res.Digest)
+	}
+	return name
+})
 
 // buildOf names the system under test by a hash of this program, of the programs that it hosts, and of
 // their settings. A commit would not do: it may be unknown, and it misses local changes, replaced modules

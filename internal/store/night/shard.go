@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/store"
@@ -240,8 +239,7 @@ func (s *Shard) save() error {
 		return nil // the store has it all
 	}
 	s.last.Words, s.last.Tally.Naming = s.words, store.NewestNaming
-	build := campaign.ReadBuild()
-	s.last.Tally.Simulator = fmt.Sprintf("%s, behaviour %d", cmp.Or(build.Raftsim, build.Module), behaviour.Newest)
+	s.last.Tally.Simulator = simulator()
 	if err := s.store.Save(&s.last); err != nil {
 		return unwritten(err)
 	}
