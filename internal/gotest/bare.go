@@ -2,7 +2,7 @@ package gotest
 
 // A call of t.Fail or t.FailNow has no message, so the simulator adds a line with its place. Such a bare call is a failure of
 // its own, unless it only repeats one: testify calls t.FailNow after each message, and so do many tests. The mark has
-// the line before the call, and the one after t.Fail. Messages of other goroutines do not count, because their order varies.
+// the line before the call, and the one after t.Fail. Lines of other goroutines do not count, because their order varies.
 
 import (
 	"cmp"
@@ -26,8 +26,11 @@ type bareCall struct {
 	test      string
 	at        callSite
 	goroutine uint64
+	by        writer
 	stops     bool
 	said      string // the lines for the mark
+	saidByAny string // those of names.CommitA7cda2a8, which knew the goroutine only of messages
+	isPassed  bool   // saidByAny is complete
 	message   string // the whole one that ends with said, or ""
 	around    string // the lines of the test directly before and after the call, from any goroutine
 	next      moment // of the first line after the call
@@ -39,23 +42,43 @@ type sinceFailure struct {
 	at   callSite
 	text string
 	by   map[uint64]string // by goroutine. A line of an unknown one, 0, replaces all.
+	own  map[writer]ownLines
+}
+
+// ownLines is sinceFailure for one goroutine.
+type ownLines struct {
+	at   callSite
+	text string
 }
 
 func (s sinceFailure) with(l Line) sinceFailure {
 	if s.by == nil {
-		s.by = map[uint64]string{}
+		s = s.afterCall(callSite{}, l.by)
 	} else if l.goroutine == 0 {
 		clear(s.by)
 	}
 	s.text, s.by[l.goroutine] = l.Text, l.Text
+	s.own[l.by] = ownLines{at: s.own[l.by].at, text: l.Text}
 	return s
+}
+
+func (s sinceFailure) afterCall(at callSite, by writer) sinceFailure {
+	if s.own == nil {
+		s.own = map[writer]ownLines{}
+	}
+	s.own[by] = ownLines{at: at}
+	return sinceFailure{at: at, by: map[uint64]string{}, own: s.own}
 }
 
 // beginBare takes the line about a bare call.
 func (j *judge) beginBare(l Line) {
 	since := j.since[l.Test]
-	call := bareCall{test: l.Test, at: l.call, goroutine: l.goroutine, stops: l.stops, around: since.text}
-	call.said = cmp.Or(since.by[l.goroutine], since.by[0])
+	call := bareCall{test: l.Test, at: l.call, goroutine: l.goroutine, by: l.by, stops: l.stops, around: since.text}
+	call.saidByAny = cmp.Or(since.by[l.goroutine], since.by[0])
+	call.said = since.own[l.by].text
+	if l.by == unknownWriter {
+		call.said = call.saidByAny
+	}
 	if call.said != "" && strings.Contains(j.said[l.Test], call.said) {
 		call.message = j.said[l.Test]
 	}
@@ -67,7 +90,7 @@ func (j *judge) beginBare(l Line) {
 		j.bare = &call
 	}
 	j.fail(l.Test)
-	j.since[l.Test] = sinceFailure{at: l.call}
+	j.since[l.Test] = since.afterCall(l.call, l.by)
 }
 
 func (j *judge) hasOpenSubtest(test string) bool {
@@ -82,7 +105,7 @@ func (j *judge) repeats(call bareCall) bool {
 	if !j.failed[call.test] {
 		return false
 	}
-	last := j.since[call.test].at
+	last := cmp.Or(j.since[call.test].own[call.by].at, j.since[call.test].at)
 	text, line, found := j.world.system.module.statementBefore(call.at)
 	if !found { // the call is in a library
 		return call.at.file == "synctest.go" || last.file != "" && call.said == ""
@@ -125,6 +148,15 @@ func (j *judge) endBare(next Line) {
 		}
 	}
 	isOfOther := next.Action == "" && next.goroutine != 0 && next.goroutine != call.goroutine
+	if !call.stops && !isOfOther && !call.isPassed {
+		call.isPassed = true
+		if isMessage {
+			call.saidByAny += next.Text
+		}
+	}
+	if call.by != unknownWriter {
+		isOfOther = next.Action == "" && next.by != call.by && next.by != unknownWriter
+	}
 	switch {
 	case call.stops: // only the clean-up follows
 	case isOfOther:
@@ -135,11 +167,12 @@ func (j *judge) endBare(next Line) {
 	}
 	j.bare = nil
 	f := failure{rule: ruleFailed, test: call.test, text: "it fails without a message", former: call.test, began: call.next, order: call.order}
-	if said := cmp.Or(call.said, call.around); said != "" { // a helper may print in place of t.Error
+	if said := call.said; said != "" { // a helper may print in place of t.Error
 		f.text = "it fails after: " + strings.Join(strings.Fields(said), " ")
 	}
 	f.message = cmp.Or(call.message, fmt.Sprintf("%s:%d: %s", call.at.file, call.at.line, f.text))
 	f.mark, f.previous = j.markOfBare(*call, call.said), j.markOfBare(*call, call.around)
+	f.byNextLine = j.markOfBare(*call, call.saidByAny)
 	if j.endsSuite(*call) {
 		j.suite.whole = append(j.suite.whole, call.test)
 		j.suite.whyWhole = cmp.Or(j.suite.whyWhole, "a library calls t.Fail without a message")

@@ -20,7 +20,8 @@ type Bundled struct {
 	Bundle *bundle.Bundle
 	Build  bundle.Hash // the result of Pack
 
-	checks map[string]string
+	checks   map[string]string
+	testCode *testCode // nil in an older bundle
 }
 
 type packedBuild struct {
@@ -31,6 +32,7 @@ type packedBuild struct {
 	Hash     uint64
 	Alias    files.Alias
 	Checks   map[string]string
+	TestCode *testCode
 	Notes    string
 }
 
@@ -59,7 +61,7 @@ func (s *System) Pack(w *bundle.Writer) (bundle.Hash, error) {
 	var notes strings.Builder
 	s.noteLimits(&notes)
 	m := &s.module
-	p := packedBuild{Tested: m.tested, Hash: m.hash, Alias: m.alias, Checks: checks, Notes: notes.String()}
+	p := packedBuild{Tested: m.tested, Hash: m.hash, Alias: m.alias, Checks: checks, TestCode: new(s.testCode()), Notes: notes.String()}
 	p.Tests = w.AddProgram("tests of "+s.Package.Name+race, s.binary.Executable)
 	for _, program := range s.programs {
 		child := packedChild{Name: program.Name, Folder: program.Folder}
@@ -114,7 +116,7 @@ func (s *System) unpack(notes io.Writer) (err error) {
 		}
 		s.programs = append(s.programs, program)
 	}
-	s.Bundled.checks = p.Checks
+	s.Bundled.checks, s.Bundled.testCode = p.Checks, p.TestCode
 	fmt.Fprint(notes, p.Notes)
 	s.finishCompile()
 	return nil

@@ -32,11 +32,22 @@ func (s *System) DelayLevel(seed uint64) int {
 func (s *System) Diagnose(c *scenarios.Case, res *scenarios.Result, stop sim.Stopper) (d summary.Diagnosis, alone *scenarios.Case) {
 	v := res.Violations[0]
 	e := s.newExperiment(v, slices.Concat(res.Violations, res.Known), stop)
+	if e.refusalIn(res) != "" {
+		t, alone := e.reproduce(c, trace{}, func(*trace) bool { return true })
+		if refusal := e.refusalIn(t.result); refusal != "" && e.failsInOtherSeeds(*cmp.Or(alone, c)) {
+			return summary.Diagnosis{Class: summary.Limit, Test: v.Test, Reason: refusal}, alone
+		}
+		e.base = nil
+	}
 	if v.Rule != ruleFailed {
 		return summary.Diagnosis{Class: summary.Crash, Test: v.Test}, e.narrowed(c)
 	}
 	t, alone := e.reproduce(c, trace{hearsAll: true}, func(*trace) bool { return true })
-	return e.conclude(e.classify(t), cmp.Or(alone, c)), alone
+	d = e.conclude(e.classify(t), cmp.Or(alone, c))
+	if refusal := e.refusalIn(t.result); refusal != "" && d.Class == summary.Always { // in the whole run, an earlier test has asked
+		d.Class, d.Reason = summary.Limit, refusal
+	}
+	return d, alone
 }
 
 // DiagnoseBriefly is Diagnose for a failed assertion, with only the experiments that shorten its delays.
@@ -93,7 +104,7 @@ func (e *experiment) classifyByTinyDelays(t *trace) summary.Diagnosis {
 // classifyByWait is for a wait that decides about the failure.
 func (e *experiment) classifyByWait(t *trace, w wait) summary.Diagnosis {
 	switch isOfTest := w.isInTestCode(e.world.system); {
-	case !isOfTest && t.testWaitsIn(w.place.Callers().Package, w.to):
+	case !isOfTest && t.testWaitsIn(e.world.system, w.place.Callers().Own.Package, w.to):
 		return summary.Diagnosis{Class: summary.Unsettled, Reason: "delays outlast " + w.String() + "; that module may be a helper or the tested code"}
 	case !isOfTest:
 		return summary.Diagnosis{Class: summary.Clock, Reason: "delays outlast " + w.String()}

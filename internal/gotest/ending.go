@@ -29,8 +29,7 @@ var wrongFlag = regexp.MustCompile(`(?m)^(flag provided but not defined: |flag n
 // end judges how the program has ended. It returns an error if the real machine has failed.
 func (j *judge) end(exit native.Exit) (ending, error) {
 	j.Flush()
-	j.endMessage()
-	j.endBare(Line{})
+	j.endCalls()
 	j.endSpecs()
 	e := ending{whole: len(j.open) == 0 && (j.ended || exit == native.Exit{})}
 	text := strings.Join(j.tail, "\n")
@@ -95,8 +94,7 @@ func (j *judge) whereAt(exit native.Exit) string {
 // failedBefore names the first failures of a run that the caller has stopped, because that run has no result.
 func (j *judge) failedBefore() (text string) {
 	const mostNamed = 5
-	j.endMessage()
-	j.endBare(Line{})
+	j.endCalls()
 	j.endSilence()
 	all := j.world.stage.Findings.All()
 	for _, v := range all[:min(len(all), mostNamed)] {

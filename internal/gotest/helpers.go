@@ -62,8 +62,26 @@ func (others otherPackages) testCode(helpers map[string]bool) (files []native.Fi
 // helperFolders returns the packages that the tests import, directly or not. It leaves out the code under test: the package
 // itself, the top package of its module, the module's programs, and all that these import.
 func (s *System) helperFolders(others otherPackages) map[string]bool {
-	const theTests, theCode = "the tests", "the code under test"
-	imports := map[string][]string{theCode: {moduleTop, s.module.tested}}
+	imports := s.importGraph(others, func(folder string) bool { return folder == s.module.tested })
+	helpers := imports.from(theTests)
+	for folder := range imports.from(theCode) {
+		delete(helpers, folder)
+	}
+	return helpers
+}
+
+// importGraph has the folders that each folder imports, and those of these two names.
+type importGraph map[string][]string
+
+const theTests, theCode = "the tests", "the code under test"
+
+func (g importGraph) from(folders ...string) map[string]bool {
+	return reach(func(folder string) []string { return g[folder] }, folders...)
+}
+
+// importGraph counts a file that imports package testing among the tests, if its folder may have helpers.
+func (s *System) importGraph(others otherPackages, mayHelp func(folder string) bool) importGraph {
+	imports := importGraph{theCode: {moduleTop, s.module.tested}}
 	add := func(from string, paths []string) {
 		for _, imported := range paths {
 			if folder := path.Join(otherModules, imported); others[folder].Dir != "" {
@@ -83,18 +101,14 @@ func (s *System) helperFolders(others otherPackages) map[string]bool {
 			continue
 		}
 		paths := importsOf(f.Content)
-		if isTest || from == s.module.tested && slices.Contains(paths, "testing") {
+		if isTest || mayHelp(from) && slices.Contains(paths, "testing") {
 			from = theTests
 		} else if mainPackage.Match(f.Content) {
 			imports[theCode] = append(imports[theCode], from)
 		}
 		add(from, paths)
 	}
-	helpers := reach(func(folder string) []string { return imports[folder] }, theTests)
-	for folder := range reach(func(folder string) []string { return imports[folder] }, theCode) {
-		delete(helpers, folder)
-	}
-	return helpers
+	return imports
 }
 
 func importsOf(source []byte) (paths []string) {

@@ -2,7 +2,6 @@ package gotest
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -38,8 +37,10 @@ type judge struct {
 	running       []string            // those that have not paused
 	falling       map[string][]string // by top-level test: its last subtest that failed, and those around it that failed since
 	ended         bool                // the last test has
-	message       *message            // that a failing test is writing
+	message       *message            // the newest failing call, until it has its next message
+	calls         []*message          // the failing calls of known goroutines that have not ended
 	silent        string              // a test that has failed without a call, as an example does, unless a panic follows
+	silentBy      writer
 	beforeSilence Line
 	afterSilence  []string // the lines of that test after its result
 	bare          *bareCall
@@ -53,14 +54,6 @@ func newJudge(w *world) *judge {
 	return j
 }
 
-// message is the call of t.Error, t.Fatal or their like.
-type message struct {
-	test  string
-	lines []string
-	began moment // its end shows only at the next line, which can come much later
-	order *snapshot
-}
-
 // moment is a step of a run with its time. The zero value is the current one.
 type moment struct {
 	step uint64
@@ -72,21 +65,15 @@ const (
 	excerptLines = 15
 )
 
-// logged matches the first line of a message of package testing.
-var logged = regexp.MustCompile(`^ {4}(\S+\.go):(\d+): ?(.*)`)
-
 func (j *judge) take(l Line) {
+	if l.Action == actionFailed {
+		j.endCall(j.callBy(l.by))
+		return
+	}
 	if l.Action != actionName {
 		j.endBare(l)
 	}
-	if m := j.message; m != nil {
-		switch first := len(m.lines) == 0; {
-		case first && l.Test == m.test && logged.MatchString(l.Text), !first && strings.HasPrefix(l.Text, "        "):
-			m.lines = append(m.lines, l.Text)
-		case !first, l.Action == "fail":
-			j.endMessage()
-		}
-	}
+	isOfFailure := j.addToMessage(l)
 	j.follow(l)
 	j.noteMessage(l)
 	if l.Hidden() {
@@ -94,7 +81,7 @@ func (j *judge) take(l Line) {
 	}
 	if strings.TrimSpace(l.Text) != "" {
 		j.last = l
-		if l.Action == "" && j.message == nil {
+		if l.Action == "" && !isOfFailure {
 			j.since[l.Test] = j.since[l.Test].with(l)
 		}
 		if j.ended {
@@ -140,9 +127,7 @@ func (j *judge) follow(l Line) {
 	case ActionAttr, ActionCut:
 		return
 	case actionFails:
-		j.endMessage()
-		j.fail(l.Test)
-		j.message = &message{test: l.Test, began: j.world.now(), order: cmp.Or(j.suite.broken, j.order.now())}
+		j.beginMessage(l)
 		return
 	case actionBare:
 		j.endMessage()
@@ -159,7 +144,7 @@ func (j *judge) follow(l Line) {
 		j.running = append(j.running, l.Test)
 		return
 	case "fail":
-		j.fall(l.Test)
+		j.fall(l.Test, l.by)
 	}
 	isMeant := func(test string) bool { return test == l.Test }
 	j.running = slices.DeleteFunc(j.running, isMeant)
@@ -184,7 +169,7 @@ func (j *judge) begin(test string) {
 }
 
 // fall takes the result of a test that has failed.
-func (j *judge) fall(test string) {
+func (j *judge) fall(test string, by writer) {
 	chain := j.falling[topLevel(test)]
 	if len(chain) > 0 && !isInside(chain[len(chain)-1], test) {
 		chain = nil
@@ -194,6 +179,7 @@ func (j *judge) fall(test string) {
 		j.endSilence()
 		j.fail(test)
 		j.silent, j.beforeSilence, j.afterSilence = test, j.last, nil
+		j.silentBy = by
 	}
 }
 
@@ -212,24 +198,6 @@ func (j *judge) current() string {
 	return ""
 }
 
-func (j *judge) endMessage() {
-	m := j.message
-	if j.message = nil; m == nil {
-		return
-	}
-	f := failure{rule: ruleFailed, test: m.test, text: "it fails", mark: m.test, former: m.test, began: m.began, order: m.order}
-	if len(m.lines) > 0 {
-		f.text = strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
-		j.since[m.test] = sinceFailure{at: siteOf(m.lines[0])}
-		if j.hasRace && siteOf(m.lines[0]).file == "testing.go" && strings.HasSuffix(f.text, raceMessage) {
-			return
-		}
-		now, former := j.world.system.module.assertionOf(j.world.withoutInputs(m.lines))
-		f.mark, f.former = m.test+": "+now, m.test+": "+former
-	}
-	j.find(f)
-}
-
 func (j *judge) endSilence() {
 	test := j.silent
 	if test == "" {
@@ -238,12 +206,15 @@ func (j *judge) endSilence() {
 	j.silent = ""
 	f := failure{rule: ruleFailed, test: test, text: "it fails without a message", mark: test, former: test}
 	if l := j.beforeSilence; l.Action == "" && l.Test == test { // a helper may print in place of t.Error
-		f.text = "it fails after: " + strings.TrimSpace(l.Text)
-		f.mark = joined(test, wordsOf(l.Text))
+		f.byNextLine = joined(test, wordsOf(l.Text))
+		if l.by == j.silentBy {
+			f.text, f.mark = "it fails after: "+strings.TrimSpace(l.Text), f.byNextLine
+		}
 	}
 	f.message = wrongOutputIn(j.afterSilence)
 	if got := outputOfExample(j.afterSilence); f.message != "" {
-		f.previous, f.mark = f.mark, joined(test, wordsOf("got "+got))
+		f.previous, f.byNextLine = cmp.Or(f.byNextLine, f.mark), ""
+		f.mark = joined(test, wordsOf("got "+got))
 	}
 	j.find(f)
 }
@@ -254,6 +225,7 @@ type failure struct {
 	message          string // for people, if text lacks a part
 	mark, former     string // see marks.go
 	previous         string // the mark in names.Commit7ad81bb7, or ""
+	byNextLine       string // the mark in names.CommitA7cda2a8, which took the lines of any goroutine, or ""
 	formerRule       string // if it is not rule
 	stacks           string // replace those in the log
 	isGrouped        bool   // they have the form of dump.GroupStacks
@@ -329,6 +301,9 @@ func (j *judge) find(f failure) {
 		names.Set(&v, names.Commit42a42530, formerIdentity(f))
 	}
 	names.Set(&v, names.Commit7ad81bb7, j.previousIdentity(f))
+	if f.byNextLine != "" && f.byNextLine != f.mark {
+		names.Set(&v, names.CommitA7cda2a8, j.identityOf(f.rule, f.byNextLine))
+	}
 	if f.order == nil {
 		f.order = j.order.beforePanic(f.goroutine)
 	}

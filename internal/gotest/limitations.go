@@ -11,8 +11,11 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/names"
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/engine/native"
+	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
@@ -50,7 +53,7 @@ type limitationSubject struct {
 
 // setUpKernel gives the machine of a run its revision and its user, and listens for limitations.
 func (w *world) setUpKernel(a *native.Alone) {
-	w.limitations = limitations{}
+	w.limitations, w.refused = limitations{}, evidence.Counts{}
 	a.EvenPorts, a.KnowsPackages = w.config.Behaviour.EvenPorts, w.config.Behaviour.KnowsPackages
 	a.AIO = w.config.Behaviour.AIO
 	a.ExactSyncs = w.config.Behaviour.ExactSyncs
@@ -78,8 +81,9 @@ func (w *world) noteLimitation(l linux.Limitation) {
 	}
 }
 
-// limitationsOf returns checker.Violation.Limitations for a violation of the current start.
-func (w *world) limitationsOf(v checker.Violation) (text string) {
+// limitationsOf returns checker.Violation.Limitations for a violation of the current start, and the lines of it that are
+// refusals. A limitation outside its test counts only if the failure names the subject.
+func (w *world) limitationsOf(v checker.Violation) (text string, refusals []string) {
 	test := v.Test
 	isMeant := func(other string) bool {
 		if test == "" {
@@ -87,30 +91,52 @@ func (w *world) limitationsOf(v checker.Violation) (text string) {
 		}
 		return other == test || isInside(test, other) || isInside(other, test)
 	}
+	words := strings.FieldsFunc(v.Parts.Failure, func(r rune) bool { return strings.ContainsRune(` ":,`, r) })
 	var byKind [linux.LimitationKinds][]string
 	for key, subjects := range w.limitations {
 		for _, s := range subjects {
-			if key.start == w.agenda.starts && s.step <= v.Step && isMeant(key.test) {
+			isBefore := key.start == w.agenda.starts && s.step <= v.Step
+			if isBefore && (isMeant(key.test) || slices.Contains(words, s.name)) {
 				byKind[key.kind] = append(byKind[key.kind], sim.Printable(s.name))
 			}
 		}
 	}
-	for kind, names := range byKind {
+	for i, names := range byKind {
 		if len(names) == 0 {
 			continue
 		}
 		slices.Sort(names)
-		names = slices.Compact(names)
-		text += fmt.Sprintf(limitationTexts[kind], strings.Join(names[:min(len(names), mostSubjects)], ", "))
-		if linux.LimitationKind(kind) == linux.NoProgram && test != "" {
-			text += w.adviceToSkip([]string{test})
+		kind, names := linux.LimitationKind(i), slices.Compact(names)
+		line := fmt.Sprintf(limitationTexts[kind], strings.Join(names[:min(len(names), mostSubjects)], ", "))
+		if kind != linux.IgnoredOption && kind != linux.IgnoredCall {
+			refusals = append(refusals, line)
 		}
-		text += "\n"
+		if kind == linux.NoProgram && test != "" {
+			line += w.adviceToSkip([]string{test})
+		}
+		text += line + "\n"
 	}
 	if note := w.output.suite.noteOn(test); note != "" {
 		text += note + "\n"
 	}
-	return text
+	return text, refusals
+}
+
+// noteRefusals takes those before a violation. A data race or a deadlock is a bug, whatever has led to it.
+func (w *world) noteRefusals(v checker.Violation, refusals []string) {
+	if refusals != nil && v.Rule != ruleRace && !isOfGoroutines(v) {
+		w.refused.AddRefused(evidence.RefusedTest{Test: v.Test, Finding: names.Listed(v.Identity()), Refusal: strings.Join(refusals, "; ")})
+	}
+}
+
+// refusalIn returns what the simulator has refused before the failure in a run, or "".
+func (e *experiment) refusalIn(res *scenarios.Result) string {
+	for _, t := range res.Evidence.RefusedIn(1) {
+		if t.Finding == names.Listed(e.failure.Identity()) && t.Test == e.failure.Test {
+			return t.Refusal
+		}
+	}
+	return ""
 }
 
 // refusedTests returns the tests that have ended the program because the simulator lacks something, such as another program.
@@ -118,17 +144,22 @@ func (a *agenda) refusedTests() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(a.tests)), func(test string) bool { return !a.tests[test].culprit || a.tests[test].ended })
 }
 
-// adviceToSkip returns the end of a sentence with a flag for a shell, or "" for no tests. The flag includes the user's own.
+// adviceToSkip returns the end of a sentence, or "" for no tests.
 func (w *world) adviceToSkip(tests []string) string {
 	if len(tests) == 0 {
 		return ""
 	}
+	return "; run the other tests with " + w.system.SkipFlag(tests)
+}
+
+// SkipFlag returns the flag that leaves out some tests, for a shell. It includes the user's own.
+func (s *System) SkipFlag(tests []string) string {
 	var alternatives []string
 	for _, test := range tests {
 		alternatives = append(alternatives, "^"+strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^")+"$")
 	}
-	if w.system.Flags.Skip != "" {
-		alternatives = append(alternatives, w.system.Flags.Skip)
+	if s.Flags.Skip != "" {
+		alternatives = append(alternatives, s.Flags.Skip)
 	}
-	return "; run the other tests with -skip '" + strings.ReplaceAll(strings.Join(alternatives, "|"), "'", `'\''`) + "'"
+	return "-skip '" + strings.ReplaceAll(strings.Join(alternatives, "|"), "'", `'\''`) + "'"
 }

@@ -58,8 +58,8 @@ func (l *live) failing(j *judge) {
 	switch m := j.message; {
 	case l.listener == nil:
 		return
-	case m != nil && len(m.lines) > 0 && len(m.lines) <= excerptLines && !j.hasRace:
-		f.test, f.text = m.test, strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
+	case m != nil && m.isGuessed() && !j.hasRace:
+		f.test, f.text = m.test, strings.Join(strings.Fields(strings.Join(m.next, " ")), " ")
 	case j.bare != nil:
 		f.test, f.text = j.bare.test, "it fails"
 	default:

@@ -17,7 +17,8 @@ const (
 	pairsFromTest, pairsToTest, otherPairs = 3, 1, 2
 	lastPlaces                             = 2
 	// mostWaiting bounds the failures that wait for a late use.
-	mostWaiting = 8
+	mostWaiting    = 8
+	mostIncidental = 32
 )
 
 // pair has two conflicting operations of two goroutines.
@@ -33,6 +34,7 @@ type order struct {
 	unsettled                *visit               // the newest one, which may still take its default
 	fromTest, toTest, others []pair
 	places                   []*visit
+	incidental               []*visit // the last ones, each with the number of the visit before it
 	channels                 map[inProcess]*channel
 	choices                  [][]*visit           // a select with several ready cases, and what has made them ready
 	rivals                   [][]*visit           // a send, its receive, and another receiver
@@ -45,6 +47,7 @@ type snapshot struct {
 	number   int // of the last visit before it
 	before   []*visit
 	texts    []string // of those visits
+	whole    []string // the same, with the incidental ones
 	channels []string // see channelTexts
 	late     string
 	reason   string // the detail of the violation, once that is known
@@ -78,9 +81,13 @@ func (o *order) note(v *visit) {
 	case v.callers.Whole: // it has recovered
 		delete(o.panics, v.Goroutine)
 	}
-	if v.callers.InMainModule && showsOrder(v.Place) {
+	switch isShown := v.callers.InMainModule && showsOrder(v.Place); {
+	case isShown && v.isIncidental():
+		v.number = o.count
+		o.incidental = withLatest(o.incidental, v, mostIncidental, func(*visit) bool { return false })
+	case isShown:
 		o.unsettled = v
-	} else {
+	default:
 		for _, c := range v.cases { // the count of its values is no longer right
 			delete(o.channels, v.inItsProcess(c.channel))
 		}
@@ -93,7 +100,7 @@ func (o *order) note(v *visit) {
 // choose takes the end of a select. One that has waited comes after the operation that has woken it.
 func (o *order) choose(v *visit, position int) {
 	v.chosen = position
-	hasWaited := v.number > 0 && v.Place.Operation == native.Selects
+	hasWaited := v.number > 0 && v.Place.Operation == native.Selects && !v.isIncidental()
 	o.settle()
 	if hasWaited {
 		o.add(v)
@@ -202,6 +209,11 @@ func (o *order) now() *snapshot {
 	for _, v := range s.before {
 		s.texts = append(s.texts, o.observer.wordsOfVisit(v))
 	}
+	whole := slices.Concat(s.before, o.incidental)
+	slices.SortStableFunc(whole, func(a, b *visit) int { return a.number - b.number })
+	for _, v := range whole {
+		s.whole = append(s.whole, o.observer.wordsOfVisit(v))
+	}
 	o.waiting = append(o.waiting[max(0, len(o.waiting)-mostWaiting+1):], s)
 	return s
 }
@@ -220,5 +232,5 @@ func (o *order) tell(s *snapshot, reason string) {
 		return
 	}
 	s.reason = reason
-	o.observer.world.stage.Events.Add(machine, kind.Order, "", "reason", reason, "passages", s.number, "before", s.texts, "channels", s.channels, "late", s.late)
+	o.observer.world.stage.Events.Add(machine, kind.Order, "", "reason", reason, "passages", s.number, "before", s.texts, "channels", s.channels, "late", s.late, "whole", s.whole)
 }

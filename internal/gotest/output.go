@@ -23,7 +23,13 @@ type Line struct {
 	call       callSite // of t.Fail
 	stops      bool     // that call is t.FailNow
 	goroutine  uint64   // that has made the call, or has written a line through package testing; 0 if that is unknown
+	by         writer
 }
+
+// writer tells the goroutines apart that write output, in any way. A transcript, runtime 1 and Ginkgo's reports do not know it for a failing call.
+type writer int64
+
+const unknownWriter writer = 0
 
 // frame begins each line of package testing, with -test.v=test2json.
 const frame = "\x16"
@@ -35,7 +41,7 @@ var withoutMarks = strings.NewReplacer(
 	escape+escape, escape, escape+frame, frame, escape+errorBegins, errorBegins, escape+errorEnds, errorEnds, errorBegins, "", errorEnds, "")
 
 var (
-	beginning = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|FAILS|CUT|OUTLIVED|SPEC|RECOVERED|REPORTED|PLANNED) *(.*)`)
+	beginning = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|CALLER|FAILS|FAILED|CUT|OUTLIVED|SPEC|RECOVERED|REPORTED|PLANNED) *(.*)`)
 	attribute = regexp.MustCompile(`^=== ATTR +(\S+) (\S*) (.*)`)
 	bare      = regexp.MustCompile(`^=== BARE (\S+) (.*):(\d+)(?: (\w+) (\d+))?$`) // runtime 1 has no method and no goroutine
 	ofSuite   = regexp.MustCompile(`^=== (WHOLE|ALSO) (.*)`)
@@ -58,6 +64,9 @@ type Lines struct {
 	Take func(Line)
 
 	rest      []byte
+	by        writer // of the current Write
+	restBy    writer
+	caller    writer // of the next failing call
 	test      string
 	writer    uint64 // the goroutine of the next messages
 	inMessage bool   // the last line is part of one
@@ -69,6 +78,9 @@ const longestLine = 1 << 20
 // Write implements io.Writer. A test may leave a line open, so a frame begins a new one, too.
 func (l *Lines) Write(b []byte) (int, error) {
 	for rest := b; len(rest) > 0; {
+		if len(l.rest) == 0 {
+			l.restBy = l.by
+		}
 		end := bytes.IndexAny(rest, "\n"+frame)
 		if end < 0 {
 			l.rest = append(l.rest, rest...)
@@ -82,7 +94,7 @@ func (l *Lines) Write(b []byte) (int, error) {
 			l.rest = append(l.rest, frame...)
 		default:
 			l.Flush()
-			l.rest = append(l.rest, frame...)
+			l.rest, l.restBy = append(l.rest, frame...), l.by
 		}
 		rest = rest[end+1:]
 	}
@@ -102,8 +114,8 @@ func (l *Lines) Flush() {
 func (l *Lines) end() {
 	text, framed := strings.CutPrefix(string(l.rest), frame)
 	text, l.rest = withoutMarks.Replace(text), l.rest[:0]
-	line := Line{Text: text, Test: l.test}
-	l.inMessage = !framed && (logged.MatchString(text) || l.inMessage && strings.HasPrefix(text, "        "))
+	line := Line{Text: text, Test: l.test, by: l.restBy}
+	l.inMessage = !framed && (logged.MatchString(text) || l.inMessage && strings.HasPrefix(text, continued))
 	if l.inMessage {
 		line.goroutine = l.writer
 	}
@@ -129,9 +141,15 @@ func (l *Lines) end() {
 	} else if text == "PASS" || text == "FAIL" {
 		line.Action, line.Test = actionName, ""
 	}
-	if line.Action == actionWriter {
+	switch line.Action {
+	case actionWriter:
 		l.writer = line.goroutine
 		return
+	case actionCaller:
+		l.caller = line.by
+		return
+	case actionFails:
+		line.by, l.caller = l.caller, unknownWriter
 	}
 	if !line.Hidden() || line.Action == actionName {
 		l.test = line.Test
@@ -150,6 +168,8 @@ const actionName, actionFails, actionBare, actionOutlived = "name", "fails", "ba
 
 const (
 	actionWriter = "writer" // Lines takes it itself
+	actionCaller = "caller" // the same
+	actionFailed = "failed" // the message of a failing call has ended
 
 	actionSpec      = "spec"      // the last subtest is a spec of this suite
 	actionBreaks    = "breaks"    // a goroutine of that spec fails
@@ -169,7 +189,7 @@ const (
 
 // Hidden reports whether the line only tells the simulator about the others.
 func (l Line) Hidden() bool {
-	return l.Action == actionName || l.Action == actionFails || l.Action == actionBare || l.Action == actionOutlived || l.isOfSpecs()
+	return slices.Contains([]string{actionName, actionFails, actionFailed, actionBare, actionOutlived}, l.Action) || l.isOfSpecs()
 }
 
 func (l Line) isOfSpecs() bool {

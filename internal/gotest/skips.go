@@ -134,7 +134,7 @@ func (j *judge) noteMessage(l Line) {
 	case l.Action == "pass", l.Action == "fail":
 		delete(j.said, l.Test)
 	case l.Action != "":
-	case said != "" && strings.HasPrefix(l.Text, "        "):
+	case said != "" && strings.HasPrefix(l.Text, continued):
 		if len(said) < mostBytes {
 			j.said[l.Test] += l.Text
 		}

@@ -6,7 +6,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"path"
 	"slices"
 	"time"
 
@@ -42,13 +41,10 @@ func (t *trace) sleepsBesideTest(s *System, failure time.Duration) (wakes []pass
 	return wakes
 }
 
-// isTested reports whether a call can also happen in production.
-func (s *System) isTested(c native.Call) bool { return !c.IsInTestFile() && !s.isHelper(c.Package) }
-
-// alwaysMakes reports whether test files have all the calls, outside the branches and loops of their functions.
+// alwaysMakes reports whether test code has all the calls, outside the branches and loops of their functions.
 func (s *System) alwaysMakes(calls []native.Call) bool {
 	for _, c := range calls {
-		if !c.IsInTestFile() || isConditional(s.module.sources[path.Base(c.File)], c.Line) {
+		if s.isTested(c) || isConditional(s.module.fileOf(c.File), c.Line) {
 			return false
 		}
 	}

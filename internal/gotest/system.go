@@ -17,6 +17,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -62,6 +63,7 @@ type System struct {
 	others          map[variant]func() (*System, error) // see runtimes.go; nil before Compile
 	hash            atomic.Value                        // a string, after Compile; runs of other packages may ask for it before
 	hasTestMain     bool
+	testCode        func() testCode
 	origin          origin.Origin
 	binary          *native.Binary
 	module          moduleCopy
@@ -91,6 +93,7 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 
 func (s *System) finishCompile() {
 	s.hasTestMain = s.module.hasTestMain()
+	s.testCode = sync.OnceValue(s.findTestCode)
 	s.readOrigin()
 	s.planOther()
 	s.hash.Store(s.buildHash())

@@ -140,6 +140,6 @@ func (o *observer) tellVisit(f *followed, v *visit, own bool) {
 		}
 		f.seen[key] = f.seen[key] || !own
 		o.world.stage.Events.Add(machine, kind.Passes, o.wordsOfVisit(v), "line", f.line, "place", v.Place.Name, "object", a.object, "reads", !a.changes,
-			"passages", o.order().begun(), "own", own, "near", v.Place.Package == f.pkg, "wakes", v.Place.Operation == native.Wakes, "mark", -1)
+			"passages", o.order().begun(), "own", own, "near", v.Place.Package == f.pkg, "wakes", v.Place.Operation == native.Wakes, "incidental", v.isIncidental(), "mark", -1)
 	}
 }

@@ -94,15 +94,15 @@ func (t *trace) isTimerOfTest(s *System, b burst) bool {
 	case isStart:
 		return !s.isTested(calls[len(calls)-1])
 	}
-	return !s.isTested(calls[0]) || t.testWaitsIn(calls[0].Package, b.from)
+	return !s.isTested(calls[0]) || t.testWaitsIn(s, calls[0].Package, b.from)
 }
 
 // testWaitsIn reports whether a test is in a package of another module at a time, with no tested code in between.
-func (t *trace) testWaitsIn(pkg string, at time.Duration) bool {
+func (t *trace) testWaitsIn(s *System, pkg string, at time.Duration) bool {
 	p, _ := t.last(at-1, passage.isOfTest)
 	calls := p.Stack.Calls()
 	own := slices.IndexFunc(calls, func(c native.Call) bool { return !c.IsInOtherModule() })
-	return own > 0 && calls[0].Package == pkg && calls[own].IsInTestFile()
+	return own > 0 && calls[0].Package == pkg && !s.isTested(calls[own])
 }
 
 // racesWith reports whether a burst runs the code of a delayed goroutine, or uses a lock or variable between two uses by that

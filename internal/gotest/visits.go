@@ -38,6 +38,11 @@ type channelCase struct {
 func (v *visit) goroutine() inProcess             { return v.inItsProcess(v.Goroutine) }
 func (v *visit) inItsProcess(id uint64) inProcess { return inProcess{child: v.Child, id: id} }
 
+// isIncidental reports whether an operation is inside package testing, or inside a call that logs or prints.
+func (v *visit) isIncidental() bool {
+	return v.IsOutput || slices.ContainsFunc(v.callers.Libraries, func(pkg string) bool { return pkg == "testing" || pkg == "log" || pkg == "log/slog" })
+}
+
 // access is what a visit does with one object.
 type access struct {
 	object  uint64

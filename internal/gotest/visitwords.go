@@ -67,16 +67,20 @@ func (o *observer) nameOfCase(v *visit, position int) string {
 	return fmt.Sprint("receiving case ", len(v.cases)-position)
 }
 
+// fileOf returns the file of a frame, or nil outside the module.
+func (m *moduleCopy) fileOf(file string) []byte {
+	relative, _ := filepath.Rel(m.name, file) // after an error, no file has the name
+	name := path.Join(m.tested, relative)
+	if at := slices.IndexFunc(m.files, func(f native.File) bool { return f.Name == name }); at >= 0 {
+		return m.files[at].Content
+	}
+	return nil
+}
+
 // casesAt returns the source of the cases of a select, by native.SelectStep.Position. It returns nil outside the module.
 func (m *moduleCopy) casesAt(at sourceLine) (cases []string) {
-	relative, _ := filepath.Rel(m.name, at.file) // after an error, no file has the name
-	name := path.Join(m.tested, relative)
-	found := slices.IndexFunc(m.files, func(f native.File) bool { return f.Name == name })
-	if found < 0 {
-		return nil
-	}
-	source, lines := m.files[found].Content, token.NewFileSet()
-	file, err := parser.ParseFile(lines, "", source, parser.SkipObjectResolution)
+	source, lines := m.fileOf(at.file), token.NewFileSet()
+	file, err := parser.ParseFile(lines, "", string(source), parser.SkipObjectResolution)
 	if err != nil {
 		return nil
 	}

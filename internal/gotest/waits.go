@@ -51,24 +51,13 @@ func (w wait) beginsAt(p passage) bool {
 	return p.receives() && p.Goroutine == w.goroutine && p.Place.ID == w.place.ID
 }
 
-// isInTestCode reports whether a test file has the wait, or a helper package such as testutil or testify. A timer of
-// the tested code can also expire in production.
+// isInTestCode is false for a timer that can also expire in production.
 func (w wait) isInTestCode(s *System) bool {
-	inner, _, _ := strings.Cut(w.place.Name, ", called by ")
-	file, _, _ := strings.Cut(inner[strings.LastIndexByte(inner, '(')+1:], ":")
-	if w.isDeadline() && !bytes.Contains(s.module.sources[file], []byte("Deadline(")) { // other code has set it
+	call := w.place.Callers().Own
+	if w.isDeadline() && !bytes.Contains(s.module.fileOf(call.File), []byte("Deadline(")) { // other code has set it
 		return false
 	}
-	pkg := w.place.Callers().Package
-	isInTestFile := pkg == w.place.Package && strings.HasSuffix(file, "_test.go")
-	return isInTestFile || s.isHelper(pkg)
-}
-
-func (s *System) isHelper(pkg string) bool {
-	return slices.ContainsFunc(strings.Split(pkg, "/"), func(folder string) bool {
-		isForTests := strings.HasPrefix(folder, "test") || folder == "gomega" || folder == "gotest.tools"
-		return isForTests && !slices.Contains(strings.Split(s.Package.Name, "/"), folder)
-	})
+	return !s.isTested(call)
 }
 
 // witnesses returns the value of trace.follow that shows the last wakes before a failure.

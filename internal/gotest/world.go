@@ -62,6 +62,7 @@ type world struct {
 	leaks evidence.ByName // by test and place
 
 	limitations limitations
+	refused     evidence.Counts // only AfterRefusal
 
 	begun  []string            // the top-level tests, in all starts
 	before map[string][]string // by identity: those that had begun at its first violation
@@ -80,7 +81,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	defer w.live.task.End()
 	w.delays = newScheduler(w)
 	setup := c.Setup(w.delays.noise)
-	setup.Window = horizon
+	setup.Window, setup.Until = horizon, ""                      // find ends the run
 	if setup.Bounds.Steps == scenarios.Defaults().Run.MaxSteps { // only a search for a smaller case limits them
 		setup.Bounds.Steps = 0
 	}
@@ -126,6 +127,13 @@ func (w *world) stoppedAt(exit native.Exit) error {
 	running := strings.Join(innermost(w.output.running, w.output.running), " ")
 	w.agenda.note(w.output, ending{})
 	return &sim.StoppedError{Steps: w.stage.Kernel.Steps(), At: w.stage.Kernel.Now(), Where: where, Test: running, Tests: w.agenda.listed(w.begun)}
+}
+
+// WriteFrom implements native.GoroutineWriter.
+func (w *world) WriteFrom(goroutine int64, b []byte) {
+	w.output.by = writer(goroutine)
+	_, _ = w.Write(b)
+	w.output.by = unknownWriter
 }
 
 // Write takes the output of the program.
@@ -262,6 +270,7 @@ func (w *world) outcome() *runs.Outcome {
 	o.Evidence.WithC = evidence.One(w.system.hasC())
 	o.Evidence.WholeSuites = evidence.One(w.agenda.hasWholeSuite)
 	o.Evidence.Passed = w.agenda.passed(w.system.Scenario().Name)
+	o.Evidence.AfterRefusal = w.refused.AfterRefusal
 	w.countSkips(&o.Evidence)
 	if left, why := w.agenda.left(); left > 0 {
 		o.Evidence.TestsLeft.Add(name, left)
@@ -378,10 +387,16 @@ func (w *world) find(v checker.Violation, excerpt, stacks string) {
 		}
 		w.stage.Events.Add(machine, kind.Panicked, verb+v.Detail, "reason", v.Detail, "stack", stacks)
 	}
-	v.Limitations = w.limitationsOf(v)
+	var refusals []string
+	v.Limitations, refusals = w.limitationsOf(v)
+	w.noteRefusals(v, refusals)
 	w.stage.Findings.Add(v)
 	if w.restarts.skip == "" && !w.mayExempt(v.Rule) { // or else the end of the run may drop it
 		w.live.failed(v)
+	}
+	isWanted := v.Signature() == w.config.Until || v.HasIdentity(w.config.Until)
+	if isWanted && len(w.restarts.doubts) == 0 { // only the whole run drops the failures that a restart has caused
+		w.stage.End()
 	}
 	if _, has := w.before[v.Identity()]; !has {
 		w.before[v.Identity()] = w.begun

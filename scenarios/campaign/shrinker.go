@@ -54,6 +54,9 @@ func (s *shrinker) canShrink(k Kept) bool {
 	if v, _ := k.Result.Primary(); v.MissingSync.InTrial { // the tries of a search make no trials
 		return false
 	}
+	if k.Diagnosis.Class == summary.Limit { // it needs no delay, and the user has nothing to fix
+		return false
+	}
 	return s != nil && k.File != "" && k.Problem == nil && k.Signature != signatureOfHang && (s.config.Shrink > 0 || s.config.CountsRuns(k.Scenario))
 }
 

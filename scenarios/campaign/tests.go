@@ -190,12 +190,15 @@ func (s *Summary) correctClasses() {
 		if d := &s.Kept[i].Diagnosis; needsNoDelay && (d.Class == summary.Order || needsDelays(d.Class)) {
 			*d = summary.Diagnosis{Class: summary.Order, Test: d.Test, Reason: summary.WithoutDelay}
 		}
-		if k.Diagnosis.Class != summary.Always {
+		if k.Diagnosis.Class < summary.Always {
 			continue
 		}
 		passed := s.Totals[slices.Index(s.Scenarios, k.Scenario)].Evidence.Passed
 		if d := &s.Kept[i].Diagnosis; passed.Of(k.Scenario+" "+d.Test) > 0 {
 			d.Class, d.Reason = summary.Order, "it needs no long delay, and some seeds pass"
+			if k.Diagnosis.Class == summary.Limit {
+				d.Class, d.Reason = summary.Unsettled, "it fails after a refusal of the simulator, but some seeds pass"
+			}
 		}
 	}
 	for _, f := range s.Findings { // no experiment has shown that a crash is more than a consequence

@@ -69,6 +69,7 @@ type Explanation struct {
 	real       bool // the servers are those of a cluster.toml
 	odd        odd
 	tenures    []tenure
+	wholeNeeds []string // Needs of a Go test for TextOptions.All
 	channels   []string // of a Go test
 }
 
@@ -200,7 +201,8 @@ func (e *Explanation) addDetails(h *history, last Event) {
 	f := h.finding
 	switch {
 	case f.Property == checker.Test:
-		e.Needs, e.Stack, e.LastLines = h.testNeeds(), h.testStacks(), h.testLog(e.Shrunk)
+		e.Needs, e.Stack, e.LastLines = h.testNeeds(false), h.testStacks(), h.testLog(e.Shrunk)
+		e.wholeNeeds = h.testNeeds(true)
 		e.channels = h.testChannels()
 	case h.shows.Kind == kind.Completed && len(e.Operations) > 0:
 		e.Servers, e.drawsLogs = h.states()

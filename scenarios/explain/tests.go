@@ -17,8 +17,8 @@ import (
 // overtakers is the number of goroutines that a text names for one delay.
 const overtakers = 4
 
-// testNeeds is needs for Go tests.
-func (h *history) testNeeds() (all []string) {
+// testNeeds is needs for Go tests. whole adds the operations inside package testing, logging and output.
+func (h *history) testNeeds(whole bool) (all []string) {
 	var delays []record.Event
 	var longest time.Duration
 	yields := 0
@@ -30,18 +30,18 @@ func (h *history) testNeeds() (all []string) {
 	}
 	switch {
 	case len(delays) == 0:
-		return []string{"No delay. The test fails always, or with the random numbers and the order of goroutines of this seed. A goroutine also loses its turn after a millisecond of work." + h.testOrder()}
+		return []string{"No delay. The test fails always, or with the random numbers and the order of goroutines of this seed. A goroutine also loses its turn after a millisecond of work." + h.testOrder(whole)}
 	case len(delays) > maxNeeds:
 		text := fmt.Sprintf("%s of goroutines, of at most %s", sentences.Counted(len(delays)-yields, "delay"), sentences.Roughly(longest))
 		if yields > 0 {
 			text += ", and " + sentences.Counted(yields, "yield")
 		}
-		return []string{text + "." + h.testOrder()}
+		return []string{text + "." + h.testOrder(whole)}
 	}
 	for _, e := range delays {
-		all = append(all, fmt.Sprintf("At %s %s. %s", seconds(e.At), sim.Printable(e.Text), h.overtaking(e.Str("line"))))
+		all = append(all, fmt.Sprintf("At %s %s. %s", seconds(e.At), sim.Printable(e.Text), h.overtaking(e.Str("line"), whole)))
 	}
-	if order := h.testOrder(); order != "" {
+	if order := h.testOrder(whole); order != "" {
 		all = append(all, "The order of goroutines of this seed."+order)
 	}
 	return all
@@ -69,13 +69,16 @@ func (h *history) testChannels() (all []string) {
 }
 
 // testOrder returns the order of goroutines before a failure, with a line for each passage, or "".
-func (h *history) testOrder() string {
-	order := h.orderAtFailure()
-	if order == nil || len(order.Strs("before")) == 0 {
+func (h *history) testOrder(whole bool) string {
+	order, list := h.orderAtFailure(), "before"
+	if whole && order != nil && len(order.Strs("whole")) > 0 {
+		list = "whole"
+	}
+	if order == nil || len(order.Strs(list)) == 0 {
 		return h.firstPassages()
 	}
 	text := " These are the last conflicting operations, and the last two before the failure, in their order:"
-	for _, passage := range order.Strs("before") {
+	for _, passage := range order.Strs(list) {
 		text += "\n" + sim.Printable(passage) + ";"
 	}
 	text += "\nthe test fails."
@@ -103,12 +106,12 @@ func (h *history) firstPassages() string {
 
 // overtaking says which operations during the delay of a line conflict with the next ones of its goroutine, and names the sleeps
 // of tests that ended. Without a conflict, a plain variable may be the cause, so it says how far the other goroutines have come.
-func (h *history) overtaking(line string) string {
+func (h *history) overtaking(line string, whole bool) string {
 	var own, others, wakes []record.Event
 	failure := h.orderAtFailure()
 	for i, e := range h.Events {
 		switch {
-		case e.Kind != kind.Passes || e.Str("line") != line:
+		case e.Kind != kind.Passes || e.Str("line") != line, e.Int("incidental") == 1 && !whole:
 		case e.Int("own") == 1:
 			own = append(own, e)
 		case i >= len(h.before), failure != nil && e.Int("passages") > failure.Int("passages"):

@@ -227,7 +227,11 @@ func (e *Explanation) writeNeeds(p *page) {
 		head = "What the failure may need"
 	}
 	p.head(head)
-	for i, need := range e.Needs {
+	needs := e.Needs
+	if p.All && e.wholeNeeds != nil {
+		needs = e.wholeNeeds
+	}
+	for i, need := range needs {
 		lines := strings.Split(need, "\n")
 		p.paragraph(fmt.Sprintf("%3d. ", i+1), lines[0])
 		for _, item := range lines[1:] {

@@ -311,10 +311,25 @@ func (s *search) begin() error {
 	s.few, s.checking = s.fewestWatchers(), true
 	defer func() { s.checking = false }()
 	if _, ok := s.first(1, func(int) *scenarios.Case { return s.best }); !ok {
-		return fmt.Errorf("scenario %s, seed %s: the run is another one when everything that happened in it is written down: is it deterministic?",
-			c.Case.Scenario, scenarios.FormatSeed(c.Case.Seed))
+		return fmt.Errorf("scenario %s, seed %s: %w", c.Case.Scenario, scenarios.FormatSeed(c.Case.Seed), s.whyLost())
 	}
 	return nil
+}
+
+// whyLost explains why the case lacks its violation once it is written down. Only two whole runs can show that it is not deterministic.
+func (s *search) whyLost() error {
+	var digests [2]string
+	for i := range digests {
+		res, err := s.runners[0].Run(s.config.Case, scenarios.RunOptions{NoRemarks: true, NoCauses: true, Stop: stopper{s.ctx}})
+		if err != nil {
+			return err
+		}
+		digests[i] = scenarios.FormatDigest(res.Digest)
+	}
+	if digests[0] != digests[1] {
+		return fmt.Errorf("the run is not deterministic: digest %s, then %s", digests[0], digests[1])
+	}
+	return errors.New("the run repeats, but it loses the violation once all its faults are written down, so raftsim cannot shrink it")
 }
 
 // stormSteps is far more than the steps of a usual run.

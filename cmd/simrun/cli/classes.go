@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -25,7 +27,11 @@ func entriesOf(s *campaign.Summary) (all []entry) {
 	positions := map[string]int{} // by identity
 	for _, f := range s.Findings {
 		k := keptOf(s, f)
-		if at, follows := positions[f.Follows]; follows && !k.Inherited && all[at].Diagnosis.Class <= k.Diagnosis.Class {
+		if k.Diagnosis.Class == summary.Limit {
+			if !slices.ContainsFunc(all, entry.isOfLimits) {
+				all = append(all, entry{Kept: k})
+			}
+		} else if at, follows := positions[f.Follows]; follows && !k.Inherited && all[at].Diagnosis.Class <= k.Diagnosis.Class {
 			all[at].later = append(all[at].later, k)
 		} else if at := slices.IndexFunc(all, func(e entry) bool { return e.isRepeatedBy(k) }); at >= 0 {
 			all[at].others = append(all[at].others, cmp.Or(k.Diagnosis.Test, k.Scenario))
@@ -37,7 +43,7 @@ func entriesOf(s *campaign.Summary) (all []entry) {
 		}
 	}
 	for _, f := range s.Surplus {
-		if at := slices.IndexFunc(all, func(e entry) bool { return e.hasCause(f.Cause) }); at >= 0 {
+		if at := slices.IndexFunc(all, func(e entry) bool { return e.hasCause(f.Cause) && !e.isOfLimits() }); at >= 0 {
 			all[at].surplus++
 		}
 	}
@@ -45,6 +51,9 @@ func entriesOf(s *campaign.Summary) (all []entry) {
 }
 
 func (e entry) isRepeatedBy(k campaign.Kept) bool {
+	if e.isOfLimits() {
+		return false
+	}
 	return k.Repeats(e.Kept) || k.Inherited && e.hasCause(k.Cause)
 }
 
@@ -106,8 +115,15 @@ func (e entry) writeFailure(w io.Writer) {
 
 // unlisted returns the findings without a seed file that no entry counts.
 func unlisted(s *campaign.Summary) []campaign.Finding {
+	entries, refused := entriesOf(s), refusedTests(s)
 	return slices.DeleteFunc(slices.Clone(s.Surplus), func(f campaign.Finding) bool {
-		return f.Cause != "" && slices.ContainsFunc(s.Findings, func(kept campaign.Finding) bool { return kept.Cause == f.Cause })
+		isRefused := slices.ContainsFunc(refused, func(t evidence.RefusedTest) bool { return t.Finding == names.Listed(f.Identity) })
+		return slices.ContainsFunc(entries, func(e entry) bool {
+			if e.isOfLimits() {
+				return isRefused
+			}
+			return e.hasCause(f.Cause)
+		})
 	})
 }
 

@@ -45,6 +45,7 @@ all events.
 		RunE: func(_ *cobra.Command, args []string) error { return a.explainFile(args[0], all, follow, hang, passing) },
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "show every event that can have influenced the violation")
+	cmd.Flags().BoolVar(&all, "trace", false, "the same as --all")
 	cmd.Flags().StringArrayVar(&follow, "follow", nil, "also show the log lines and events with this `WORD`; repeatable")
 	cmd.Flags().DurationVar(&hang, "hang", campaign.DefaultHang, "give up the run after this long; 0 for no limit")
 	addPassingFlag(cmd, &passing)
@@ -91,7 +92,7 @@ func (a *app) runToExplain(path string, hang time.Duration, passing uint64) (exp
 	}
 	name := file.Expect.Signature
 	breaksRule := func(f record.Finding) bool { return strings.HasPrefix(f.Identity(), name) && name != "" }
-	if err == nil && slices.ContainsFunc(r.Findings, func(f record.Finding) bool { return f.Identity() == file.Expect.Identity }) {
+	if err == nil && slices.ContainsFunc(r.Findings, func(f record.Finding) bool { return f.HasIdentity(file.Expect.Identity) }) {
 		name = file.Expect.Identity
 	} else if err != nil || r.Digest != file.Expect.Digest && (file.Expect.Identity != "" || !slices.ContainsFunc(r.Findings, breaksRule)) {
 		a.noteOtherBuild(path, file)

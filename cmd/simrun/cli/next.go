@@ -34,6 +34,8 @@ func (a *app) nextCommand(s *campaign.Summary, f *campaignFlags) string {
 
 func (a *app) nextForFinding(k campaign.Kept, f *campaignFlags) string {
 	switch {
+	case k.Diagnosis.Class == summary.Limit:
+		return ""
 	case k.Small != "":
 		return a.program() + " explain " + campaign.Quoted(k.Small)
 	case k.File != "":

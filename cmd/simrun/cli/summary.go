@@ -88,6 +88,9 @@ func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary 
 			line.Text = a.titleOf(s, finding) + f.night.label(finding.Identity)
 		}
 		line.Details = a.findingDetails(s, finding, f)
+		if finding.isOfLimits() {
+			line.Text, line.Details = a.limitsEntry(s, finding)
+		}
 		sum.Findings = append(sum.Findings, line)
 	}
 	for _, r := range f.night.counting(s) {

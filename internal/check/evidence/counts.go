@@ -125,6 +125,8 @@ type Counts struct {
 	// Unpassed has the skips that name a variable which the caller has set and not passed: the name as in Passed, a space and
 	// the variable.
 	Unpassed ByName `json:"unpassed,omitempty"`
+	// AfterRefusal counts the runs with each RefusedTest. Stores do not need it.
+	AfterRefusal ByName `json:"-"`
 	// NotBegun counts the runs with each [EarlyExit]. A sum has only the first MostSkipped.
 	NotBegun ByName `json:"not_begun,omitempty"`
 
@@ -242,6 +244,8 @@ func (c *Counts) Add(other *Counts) {
 	c.WholeSuites += other.WholeSuites
 	c.Unpassed.merge(other.Unpassed)
 	c.Unpassed = c.Unpassed[:min(len(c.Unpassed), mostTests)]
+	c.AfterRefusal.merge(other.AfterRefusal)
+	c.AfterRefusal = c.AfterRefusal[:min(len(c.AfterRefusal), mostTests)]
 	c.NotBegun.merge(other.NotBegun)
 	c.NotBegun = c.NotBegun[:min(len(c.NotBegun), MostSkipped)]
 }

@@ -61,3 +61,23 @@ func WaitOfLeak(name string) string {
 	}
 	return name
 }
+
+// RefusedTest is a failure of a Go test after the simulator has refused something.
+type RefusedTest struct{ Test, Finding, Refusal string }
+
+// AddRefused counts a failure once in a run.
+func (c *Counts) AddRefused(t RefusedTest) {
+	if name := strings.Join([]string{t.Test, t.Finding, t.Refusal}, "\n"); c.AfterRefusal.Of(name) == 0 {
+		c.AfterRefusal.Add(name, 1)
+	}
+}
+
+// RefusedIn returns the failures that at least so many runs have had.
+func (c *Counts) RefusedIn(runs uint64) (all []RefusedTest) {
+	for _, failure := range c.AfterRefusal {
+		if parts := strings.SplitN(failure.Name, "\n", 3); failure.Count >= runs {
+			all = append(all, RefusedTest{Test: parts[0], Finding: parts[1], Refusal: parts[2]})
+		}
+	}
+	return all
+}

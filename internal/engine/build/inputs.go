@@ -88,6 +88,9 @@ type Module struct {
 	Replace              struct{ Path, Version string }
 }
 
+// IsLocal reports whether the code is in a local folder.
+func (m Module) IsLocal() bool { return m.Path != "" && m.release() == "" }
+
 // release returns the version of the code, or "" for a local folder.
 func (m Module) release() string {
 	if m.Replace.Path != "" {

@@ -57,3 +57,14 @@ func commutes(function string) bool {
 	}
 	return strings.HasPrefix(function, "sync/atomic.Load")
 }
+
+// isStandardStream takes the address of an os.File or of a connection, or 0. Both begin with a pointer to a poll.FD.
+func (p *Process) isStandardStream(object uint64) bool {
+	const offsetOfDescriptor, stdout, stderr = 16, 1, 2
+	file := p.peekWord(object)
+	if file == 0 {
+		return false
+	}
+	descriptor := p.peekWord(file + offsetOfDescriptor)
+	return descriptor == stdout || descriptor == stderr
+}

@@ -201,6 +201,21 @@ type loneMachine struct {
 	alarm  sim.Alarm
 }
 
+// GoroutineWriter is an Alone.Output that wants to know which goroutine writes. It gets the address of that goroutine, or 0 for
+// the runtime. Other processes use Write.
+type GoroutineWriter interface {
+	WriteFrom(goroutine int64, b []byte)
+}
+
+func (m *loneMachine) write(output io.Writer, b []byte) {
+	w, wantsGoroutine := output.(GoroutineWriter)
+	if all := m.family.members; wantsGoroutine && len(all) > 0 && all[0].serving {
+		w.WriteFrom(all[0].Caller(), b)
+		return
+	}
+	_, _ = output.Write(b)
+}
+
 // runToEnd runs a program that has just started.
 func (m *loneMachine) runToEnd(a Alone) (exit Exit, err error) {
 	limit := m.run.Kernel.Now().Add(a.Limit)
@@ -244,7 +259,7 @@ func (m *loneMachine) assemble(a Alone) error {
 		Seed: a.Seed, Shuffle: true, Processors: a.Processors, Patience: a.Patience, Scheduler: a.Scheduler, Watcher: a.Watcher, Race: a.Race, Debug: a.Debug, Stop: a.Stop, Digest: k.Digest(),
 		Observer: a.Observer, KnowsPackages: a.KnowsPackages, AIO: a.AIO, ExactSyncs: a.ExactSyncs, CopiesStrings: a.CopiesStrings,
 		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), a.date() + int64(k.Now()) },
-		Output: func(b []byte) { _, _ = a.Output.Write(b) }, ErrorOutput: a.ErrorOutput, Limited: a.Limited, Memory: a.Memory,
+		Output: func(b []byte) { m.write(a.Output, b) }, ErrorOutput: a.ErrorOutput, Limited: a.Limited, Memory: a.Memory,
 		Files: files.New(files.Config{
 			Disk: m.disk, Alias: a.Alias, User: a.User, Homes: []string{"/data/", "/src/"}, Limited: a.Limited,
 			Now: func() int64 { return a.date() + int64(k.Now()) },

@@ -7,13 +7,14 @@ import (
 
 // Callers is what the few known callers of a place say about its goroutine.
 type Callers struct {
-	Package       string // of the innermost one outside the standard library; Place.Package prefers the main module
-	InMainModule  bool   // one of them is, or is in another local module
-	InOtherModule bool   // the innermost one outside the standard library is
-	Panicking     bool   // a panic runs the deferred calls
-	Commutes      bool   // the operation is a load, a read lock or WaitGroup.Done
-	Compares      bool   // the operation is a CompareAndSwap
-	File          string // of the innermost one
+	Own           Call     // the innermost one outside the standard library; Place.Package prefers the main module
+	Libraries     []string // the packages between that one and the operation
+	InMainModule  bool     // one of them is, or is in another local module
+	InOtherModule bool     // the innermost one outside the standard library is
+	Panicking     bool     // a panic runs the deferred calls
+	Commutes      bool     // the operation is a load, a read lock or WaitGroup.Done
+	Compares      bool     // the operation is a CompareAndSwap
+	File          string   // of the innermost one
 	Line          int
 	Whole         bool // they are the whole stack
 }
@@ -29,8 +30,12 @@ func (p *Place) Callers() (c Callers) {
 			c.Compares = strings.Contains(f.Callee(), "CompareAndSwap")
 		}
 		pkg := packageOf(f.Function)
-		if c.Package == "" && p.from.inAnyModule(pkg) {
-			c.Package = pkg
+		switch {
+		case c.Own.Package != "":
+		case p.from.inAnyModule(pkg):
+			c.Own = Call{Frame: f, Package: pkg}
+		default:
+			c.Libraries = append(c.Libraries, pkg)
 		}
 		c.InOtherModule = c.InOtherModule || isOfDependency(f) && !c.InMainModule
 		c.InMainModule = c.InMainModule || p.from.inAnyModule(pkg) && !p.from.isOfRelease(f)

@@ -22,6 +22,9 @@ type Call struct {
 // IsInTestFile reports whether only tests have the call.
 func (c Call) IsInTestFile() bool { return strings.HasSuffix(c.File, "_test.go") }
 
+// ImportPath returns that of the package.
+func (c Call) ImportPath() string { return importPathOf(c.Package) }
+
 // IsInOtherModule reports whether a dependency has the call.
 func (c Call) IsInOtherModule() bool { return isOfDependency(c.Frame) }
 

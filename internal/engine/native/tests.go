@@ -47,6 +47,7 @@ type Passage struct {
 	At        time.Duration // since the start of the run
 	Counter   int64         // the address at which the process counts Answer.Unheard
 	Stack     *Stack        // nil unless a DeepScheduler wants it
+	IsOutput  bool          // for an Observer: it writes to stdout or stderr
 	start     uint64
 	places    *places
 }
@@ -135,6 +136,7 @@ func (p *Process) inTest(c *call) int64 {
 	}
 	if c.Args[1] == abi.SimActs {
 		if passage.Place != nil {
+			passage.IsOutput = at.operation == abi.SimSystemCall && p.isStandardStream(passage.Object)
 			p.config.Observer.Acts(passage)
 		}
 		return 0

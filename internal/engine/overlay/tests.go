@@ -27,6 +27,9 @@ const (
 // FailureLine is followed by the name of a test. It comes before the message with which that test fails.
 const FailureLine = "\x16=== FAILS "
 
+// The failing goroutine shows these lines before FailureLine, and after its message.
+const callerLine, failedLine = "\x16=== CALLER\n", "\x16=== FAILED\n"
+
 // noteOnAllocations follows a count above 0. With CompilerFlags, such a function costs more for the compiler.
 const noteOnAllocations = "raftsim: AllocsPerRun can count more than in go test: functions that call sync/atomic or math/bits are inlined less often\n"
 
@@ -56,8 +59,9 @@ func (l *library) addTests() {
 		change{"testing/testing.go", "func tRunner(", "if t.level == 1 { simBeginTest() }"},
 	)
 	for _, method := range []string{"Error", "Errorf", "Fatal", "Fatalf"} {
-		l.insert(change{"testing/testing.go", "func (c *common) " + method + "(", fmt.Sprintf("if c.chatty != nil { print(%q + c.name + \"\\n\") }", FailureLine)})
+		l.insert(change{"testing/testing.go", "func (c *common) " + method + "(", fmt.Sprintf("if c.chatty != nil { simShow(%q); print(%q + c.name + \"\\n\") }", callerLine, FailureLine)})
 	}
+	l.insert(change{"testing/testing.go", "func (c *common) Fail(", fmt.Sprintf("if c.chatty != nil && c.parent == nil { simShow(%q) }", failedLine)})
 	usualParallel := fmt.Sprintf("if slices.Contains(os.Args, %q) { *parallel = %d }", FramedOutput, UsualParallel)
 	l.replace(after("testing/testing.go", `tests in parallel")`, "; "+usualParallel))
 	const unlock = "func (m *Mutex) Unlock() {"

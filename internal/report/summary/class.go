@@ -11,6 +11,7 @@ const (
 	Clock                      // code reads the clock during delays, or they outlast a timer of the tested code
 	Timing                     // delays outlast a sleep or a timeout of the test
 	Always
+	Limit // it comes in each seed, after the simulator has refused something
 )
 
 var classes = [...]struct{ name, heading string }{
@@ -20,6 +21,7 @@ var classes = [...]struct{ name, heading string }{
 	Clock:     {"clock", "Failures that depend on the clock, or on a timer of the tested code"},
 	Timing:    {"timing", "Delays that outlast a sleep or timeout of the test (--allow-timing)"},
 	Always:    {"always", "Tests that fail in every seed"},
+	Limit:     {"limit", "Tests that need something that the simulator lacks"},
 }
 
 // String returns the name in JSON and JUnit.

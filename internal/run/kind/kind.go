@@ -82,10 +82,11 @@ const (
 	Anomaly = "anomaly"
 	// Passes: a goroutine of a Go test passes a place during a delay. Values: line (of that delay), place, object (the address of
 	// its lock or channel, or 0), near (1 in the package of the delay), own (1 for the delayed goroutine, also after the delay),
-	// wakes (1 if a sleep or a timeout of a test ends).
+	// wakes (1 if a sleep or a timeout of a test ends), incidental (1 inside package testing, logging or output).
 	Passes = "passes"
 	// Order: a Go test without delays fails. Values: reason (the detail of the violation), passages (their number so far), before
-	// (some of the last ones, as sentences), late (one after the failure, or ""). A second event can add the late one.
+	// (some of the last ones, as sentences), whole (these and the incidental ones), late (one after the failure, or "").
+	// A second event can add the late one.
 	Order = "order"
 	// Situation: a rare situation occurs. Values: name. The text describes it.
 	Situation = "situation"

@@ -1,0 +1,58 @@
+//go:build linux && amd64
+
+package command
+
+import (
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+)
+
+func TestFactsSortTheFailures(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{"facts_test.go": textOf("testdata/facts/facts_test.go")})
+	compileOnce(t)
+	t.Run("the failing call", failingCallNamesTheFailure)
+	t.Run("limits", limitsAreOneEntry)
+	t.Run("restarts", failureAfterRestartShrinks)
+	t.Run("explain", explainHasOnlyOwnOperations)
+}
+
+func failingCallNamesTheFailure(t *testing.T) {
+	writeKnown()
+	out := simrun(t, cli.ExitViolation, sorted+"-count 10 -run Call --known known.toml", "no leader, in mine", "t.FailNow(): no quorum, in mine", "first leader, in mine", "second leader, in mine")
+	if strings.Count(out, "[[known]]") != 4 {
+		t.Error(out)
+	}
+	const older = `finding = 'TEST/failed: TestCallBare: t.FailNow(): heartbeat, in mine'`
+	writeKnown(older, `finding = 'TEST/failed: TestCallFatal: write("heartbeat"), in mine'`)
+	simrun(t, cli.ExitPass, sorted+"-run CallBare|CallFatal --known known.toml")
+	writeKnown(older + "\nversion = 2")
+	simrun(t, cli.ExitViolation, sorted+"-run CallBare --known known.toml")
+}
+
+func limitsAreOneEntry(t *testing.T) {
+	const skip = "^TestRefusedFails$|^TestRefusedPanics$|^TestRefusedAlike$"
+	out := simrun(t, cli.ExitViolation, sorted+"-count 10 -run Refused", "3 tests failed in each seed", "did not find sh", "-skip '"+skip+"'", "(2 distinct failures)")
+	if crash := strings.Index(out, "exits\nTestRefusedAndFlaky"); crash < 0 || crash > strings.Index(out, "the simulator lacks") {
+		t.Error(out)
+	}
+	simrun(t, cli.ExitViolation, sorted+"-run RefusedPanics --allow-timing --format json", `"class": "limit"`)
+	simrun(t, cli.ExitPass, sorted+"-run Refused -skip Flaky|"+skip, "1 passed")
+}
+
+func failureAfterRestartShrinks(t *testing.T) {
+	simrun(t, cli.ExitViolation, sorted+"-run Restart --out restart")
+	simrun(t, cli.ExitPass, "shrink restart/mine-TEST-panicked-1-2.seed --runs 10")
+	simrun(t, cli.ExitViolation, "replay restart/mine-TEST-panicked-1-2-small.seed", "second")
+}
+
+func explainHasOnlyOwnOperations(t *testing.T) {
+	simrun(t, cli.ExitViolation, sorted+"-run Noise --max-delay 0 --out noise")
+	const explain = "explain noise/mine-TEST-failed-1.seed"
+	if out := simrun(t, cli.ExitPass, explain, "mine.work"); strings.Contains(out, "mine.report") {
+		t.Error(out)
+	}
+	simrun(t, cli.ExitPass, explain+" --trace", "mine.work", "mine.report")
+}

@@ -1,0 +1,59 @@
+package gotest
+
+import (
+	"strings"
+	"testing"
+
+	"raftsim/internal/engine/build"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/engine/symbols"
+)
+
+// A comment names the packages for whose tests its line is test code.
+func TestTestCodeIsWhatOnlyTestsUse(t *testing.T) {
+	module := map[string]string{
+		"a/a.go": `package a
+import ("m/testbed"; "other.org/queue")
+type Server struct{ cluster int }
+func (s *Server) Run() { s.tick(); retry(s.cluster) } // none
+func (s *Server) tick() {} // none
+func (s *Server) settle() {} // a e2e`,
+		"a/testing.go": `package a
+import "testing"
+type cluster struct{ t *testing.T }
+func MakeCluster(t *testing.T) *cluster { poll(); retry() } // a e2e
+func (c *cluster) Wait() {} // a e2e
+func (s *Server) MustRun(t testing.TB) {} // a e2e
+func poll() {} // a e2e
+func retry() {} // none
+func Serve() { testing.Testing() } // none`,
+		"a/a_test.go":     `package a; import ("m/rig"; "m/client"; "other.org/eventually")`,
+		"e2e/e2e_test.go": `package e2e; import ("m/a"; "m/rig"; "other.org/eventually")`,
+		"testbed/bed.go":  "package testbed\nfunc Start() {} // none",
+		"rig/rig.go":      "package rig\nfunc Wait() {} // a\nfunc Must(t T) { t.Helper() } // a e2e",
+		"client/c.go":     "package client\nfunc Get() {} // none",
+		"proxy/p.go":      `package proxy; import "m/client"`,
+	}
+	released := build.Dependency{Dir: "absent", Module: build.Module{Path: "other.org", Version: "v1.0.0"}}
+	for _, tested := range []string{"a", "e2e"} {
+		s := &System{Package: Package{Name: "m/" + tested}, module: moduleCopy{tested: "/src/" + tested}}
+		for name, text := range module {
+			s.module.files = append(s.module.files, native.File{Name: "/src/" + name, Content: []byte(text)})
+		}
+		code := s.testCodeWith(otherPackages{"/modules/other.org/queue": released, "/modules/other.org/eventually": released})
+		s.testCode = func() testCode { return code }
+		if code.Packages["other.org/queue"] || !code.Packages["other.org/eventually"] {
+			t.Errorf("for %s: %v", tested, code.Packages)
+		}
+		for name, text := range module {
+			folder, _, _ := strings.Cut(name, "/")
+			for i, line := range strings.Split(text, "\n") {
+				_, packages, isLabelled := strings.Cut(line, "// ")
+				isTested := s.isTested(native.Call{Package: "m/" + folder, Frame: symbols.Frame{File: "m/" + name, Line: i + 1}})
+				if isLabelled && isTested == strings.Contains(packages, tested) {
+					t.Errorf("for %s, this is tested: %v: %s", tested, isTested, line)
+				}
+			}
+		}
+	}
+}
