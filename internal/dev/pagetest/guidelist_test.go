@@ -87,9 +87,9 @@ var guides = map[string]guide{
 	"raft/your-own-state-machine.md": {folder: "docs/counter", replace: []string{"10m", "10x"}},
 
 	"evidence/figures.md": {
-		replace: []string{"bench classic members library", "bench index", "hkv ekv hkv-advised ekv-advised", "ekv/sendfirst", "NAME", "Idle", "-count 3", "", "-count 4", "", "20m etcd nats", "1m etcd", "OTHER etcd nats", "DIR etcd", "KERNEL", "Agreement", "--rounds 5", "--rounds 1", "83001- --time 15m", "83032 --shrink 0"},
-		before:  map[string]string{"--leaks": "cd testdata/racy", "./... -count 5": "cd testdata/racy"},
-		exits:   map[string]int{"KERNEL": 1, "v2.10.22": 1, "./... -count 5": 1},
+		replace: []string{"bench classic members library", "bench index", "hkv ekv hkv-advised ekv-advised", "ekv/sendfirst", "NAME", "Idle", "-count 3", "", "-count 4", "", "--rounds 5", "--rounds 1"},
+		before:  map[string]string{"./... -count 5": "cd testdata/racy"},
+		exits:   map[string]int{"./... -count 5": 1},
 		leftOut: map[string]string{".ci/arm64": ".ci/nightly arm64 runs that script", "TestIdentitiesTellBugsApart": ".ci/nightly test runs that test"},
 	},
 	"evidence/findings.md": {
