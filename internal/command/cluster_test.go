@@ -84,8 +84,8 @@ func TestClusterFileAloneChangesNothing(t *testing.T) {
 func TestHelpAndCompletion(t *testing.T) {
 	t.Chdir(t.TempDir())
 	simrun(t, cli.ExitPass, "init cluster")
-	simrun(t, cli.ExitPass, "--help", "With a seed file:", "Only for the built-in Raft:", "--cluster file", " test ")
-	simrun(t, cli.ExitPass, "campaign --help", "--cluster file", "--server-version version", "--cover file")
+	simrun(t, cli.ExitPass, "help", "With a seed file:", "Only for the built-in Raft:", "--cluster file", " test ")
+	simrun(t, cli.ExitPass, "help campaign", "--cluster file", "--server-version version", "--cover file")
 	simrun(t, cli.ExitPass, "list --calls", "full:", " fsync", "partial: no O_TMPFILE\n    open openat\n")
 	simrun(t, cli.ExitPass, "init --help", "init cluster writes", "init ci writes")
 	if help := simrun(t, cli.ExitPass, "powerloss --help"); strings.Contains(help, "--cluster") {

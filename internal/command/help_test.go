@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/bundle"
@@ -27,19 +28,19 @@ type helpPage struct {
 	opened  *bundle.Flag // if not nil, the command gets this bundle and need not open one
 }
 
-// helpPages returns the helps of all commands of simrun and simrun-hosted.
+// helpPages returns the helps of all commands of simrun and simrun-hosted. A command with a short help has two pages.
 func helpPages(t *testing.T) (all []helpPage) {
 	noProgram := func(string, bool) (*subject.Subject, error) { return new(subject.Subject), nil }
 	for _, wasm := range []*WebAssembly{nil, {Open: noProgram}} {
 		var visit func(cmd *cobra.Command)
 		visit = func(cmd *cobra.Command) {
 			page := helpPage{command: strings.TrimSpace(strings.TrimPrefix(cmd.CommandPath(), "simrun")), wasm: wasm}
-			var text strings.Builder
-			if code := page.run(nil, page.command+" --help", &text, &text); code != cli.ExitPass {
-				t.Fatalf("%s --help: exit code %d\n%s", page.command, code, &text)
-			}
-			page.text = text.String()
+			page.text = page.output(t, page.command+" --help")
 			all = append(all, page)
+			if full := page.output(t, "help "+page.command); full != page.text {
+				page.text = full
+				all = append(all, page)
+			}
 			for _, sub := range cmd.Commands() {
 				visit(sub)
 			}
@@ -76,6 +77,16 @@ func (p helpPage) run(change func(root *cobra.Command), line string, stdout, std
 	return cli.MainOf(builtinCatalogue(), options, strings.Fields(line), stdout, stderr)
 }
 
+// output returns what a command line prints. It must succeed.
+func (p helpPage) output(t *testing.T, line string) string {
+	t.Helper()
+	var text strings.Builder
+	if code := p.run(nil, line, &text, &text); code != cli.ExitPass {
+		t.Fatalf("%s: exit code %d\n%s", line, code, &text)
+	}
+	return text.String()
+}
+
 // onlyParse makes the commands end after they have checked their arguments and flags, and have found their subject.
 func onlyParse(cmd *cobra.Command) {
 	if parseAndRun := cmd.RunE; cmd.DisableFlagParsing {
@@ -104,6 +115,53 @@ func TestHelpsBeginWithExamplesThatParse(t *testing.T) {
 		}
 		if wide := regexp.MustCompile(`.{81,}`).FindString(page.text); wide != "" {
 			t.Errorf("%s: a line is too wide: %s", page.command, wide)
+		}
+	}
+}
+
+func TestShortHelpsFitAScreenAndLeadToAll(t *testing.T) {
+	for _, page := range []helpPage{{}, {wasm: new(WebAssembly)}} {
+		var root *cobra.Command
+		page.run(func(r *cobra.Command) { root = r }, "version", io.Discard, io.Discard)
+		campaign, _, _ := root.Find([]string{"campaign"})
+		var commands, flags []string
+		for _, sub := range root.Commands() {
+			commands = append(commands, "\n  "+sub.Name()+" ")
+		}
+		campaign.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			if !f.Hidden {
+				flags = append(flags, " --"+f.Name+" ")
+			}
+		})
+		for _, c := range []struct {
+			line, common string
+			all          []string
+		}{
+			{line: "--help", common: "\n  test ", all: commands},
+			{line: "campaign --help", common: "--cluster file", all: flags},
+		} {
+			short := page.output(t, c.line)
+			next := regexp.MustCompile(`: simrun (.*)\n$`).FindStringSubmatch(short)
+			if strings.Count(short, "\n") > 30 || !strings.Contains(short, c.common) || next == nil {
+				t.Fatalf("%s: want at most 30 lines, with %q, and a command at the end:\n%s", c.line, c.common, short)
+			}
+			full := page.output(t, next[1])
+			for _, name := range c.all {
+				if !strings.Contains(full, name) {
+					t.Errorf("%s lacks %q", next[1], name)
+				}
+			}
+		}
+	}
+}
+
+func TestShortHelpsOfferOnlyWhatAUsersProgramHas(t *testing.T) {
+	foreign := regexp.MustCompile(`simrun|--cluster|--program|\n  test `)
+	for line, end := range map[string]string{"--help": ": banksim help\n", "campaign -h": ": banksim help campaign\n"} {
+		var text strings.Builder
+		code := cli.MainOf(builtinCatalogue(), cli.Options{Name: "banksim"}, strings.Fields(line), &text, &text)
+		if code != cli.ExitPass || !strings.HasSuffix(text.String(), end) || foreign.MatchString(text.String()) {
+			t.Errorf("%s: exit code %d\n%s", line, code, &text)
 		}
 	}
 }

@@ -11,12 +11,41 @@ import (
 	"raftsim/internal/command/subject"
 )
 
-// writeHelp writes the help of a command. It replaces cobra's, which has examples after the description, and flags in no groups.
+// writeHelp serves the flag --help. For the program and for campaign, which new users read first, it writes one screen.
 func (a *app) writeHelp(cmd *cobra.Command, _ []string) {
-	w, help := cmd.OutOrStdout(), a.helpOf(cmd)
+	w := cmd.OutOrStdout()
+	switch {
+	case !cmd.HasParent():
+		a.writeIntroduction(w, cmd)
+		writeCommonCommands(w, cmd, "test", "init", "campaign", "run", "explain", "shrink", "replay", "report")
+		fmt.Fprintln(w, "\nExit codes: 0 pass, 1 violation, 2 invalid input, 3 inconclusive.")
+		fmt.Fprintf(w, "\nAll commands, flags and exit codes: %s help\n", a.program())
+	case cmd.Name() == "campaign":
+		a.writeIntroduction(w, cmd)
+		common := []string{"cluster", "program", "seeds", "time", "known", "store"}
+		writeFlags(w, cmd, subject.FlagGroup{Title: "Common flags", Names: common})
+		fmt.Fprintf(w, "\nAll flags and exit codes: %s help campaign\n", a.program())
+	default:
+		a.writeFullHelp(cmd)
+	}
+}
+
+// writeFullHelp serves the command help. It replaces cobra's text, which has examples after the description, and flags in no groups.
+func (a *app) writeFullHelp(cmd *cobra.Command) {
+	w := cmd.OutOrStdout()
+	a.writeIntroduction(w, cmd)
+	writeSubcommands(w, cmd)
+	if cmd.Long != "" {
+		fmt.Fprintln(w)
+		writeDescription(w, cmd.Long)
+	}
+	writeFlags(w, cmd, append(a.helpOf(cmd).Groups, ownFlags(cmd))...)
+}
+
+func (a *app) writeIntroduction(w io.Writer, cmd *cobra.Command) {
 	wrap(w, "", "", cmd.Short+".")
 	fmt.Fprintln(w, "\nExamples:")
-	for _, example := range help.Examples {
+	for _, example := range a.helpOf(cmd).Examples {
 		wrap(w, "  # ", "  # ", example.Purpose)
 		fmt.Fprintln(w, foldCommand("  ", "      ", a.program()+" "+example.Line))
 	}
@@ -24,12 +53,20 @@ func (a *app) writeHelp(cmd *cobra.Command, _ []string) {
 		fmt.Fprintln(w)
 		wrap(w, "Usage: ", "         ", cmd.UseLine())
 	}
-	writeSubcommands(w, cmd)
-	if cmd.Long != "" {
-		fmt.Fprintln(w)
-		writeDescription(w, cmd.Long)
+}
+
+// writeCommonCommands lists those of the named commands that the program has.
+func writeCommonCommands(w io.Writer, root *cobra.Command, names ...string) {
+	var rows []row
+	for _, name := range names {
+		for _, sub := range root.Commands() {
+			if sub.Name() == name {
+				rows = append(rows, row{name: name, doc: sub.Short})
+			}
+		}
 	}
-	writeFlags(w, cmd, help.Groups)
+	fmt.Fprintln(w, "\nCommon commands:")
+	writeTable(w, "  ", columns, rows)
 }
 
 func writeSubcommands(w io.Writer, cmd *cobra.Command) {
@@ -80,16 +117,21 @@ func writeDescription(w io.Writer, text string) {
 	flush()
 }
 
-// writeFlags lists the flags that the groups name, and then the command's own flags that they do not name.
-func writeFlags(w io.Writer, cmd *cobra.Command, groups []subject.FlagGroup) {
-	rest := subject.FlagGroup{Title: "Flags"}
+// ownFlags returns the visible flags that a command shares with no other.
+func ownFlags(cmd *cobra.Command) subject.FlagGroup {
+	own := subject.FlagGroup{Title: "Flags"}
 	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
 		if !f.Hidden {
-			rest.Names = append(rest.Names, f.Name)
+			own.Names = append(own.Names, f.Name)
 		}
 	})
+	return own
+}
+
+// writeFlags lists each flag in the first group that names it.
+func writeFlags(w io.Writer, cmd *cobra.Command, groups ...subject.FlagGroup) {
 	listed := map[string]bool{"help": true}
-	for _, group := range append(groups, rest) {
+	for _, group := range groups {
 		set := pflag.NewFlagSet(group.Title, pflag.ContinueOnError)
 		set.SortFlags = false
 		for _, name := range group.Names {

@@ -81,13 +81,14 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 	root.SetFlagErrorFunc(flagError)
 	root.SetHelpCommand(&cobra.Command{
 		Use:   "help [command]",
-		Short: "Explain a command",
+		Short: "List all commands, or explain one with all its flags",
 		RunE: func(_ *cobra.Command, args []string) error {
 			cmd, _, err := root.Find(args) // further words are arguments, as in "help init ci"
 			if err != nil || cmd == root && len(args) > 0 {
 				return unknownCommand(root, args[0])
 			}
-			return cmd.Help()
+			a.writeFullHelp(cmd)
+			return nil
 		},
 	})
 	a.addCommands(root)
