@@ -226,7 +226,7 @@ nights_on_gitlab() {
 		jq -e ".store.nights | length == $id" "$report/report.json"
 	done
 	exits 1 pipeline push 3
-	grep -m 1 "^simrun-change .*a write was lost" "$state/pipeline-3.log" # gitlab-ci-local exports no artifact of this job
+	grep -m 1 "^simrun-change .*DUR/missing-sync" "$state/pipeline-3.log" # gitlab-ci-local exports no artifact of this job
 }
 
 kube() {

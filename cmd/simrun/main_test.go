@@ -100,6 +100,9 @@ func cmdNarrow(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: narrow FILE")
 	}
 	for line := range strings.Lines(ts.ReadFile(args[0])) {
+		if strings.HasPrefix(line, "found in ") { // a log has one line for each finding
+			continue
+		}
 		if words := strings.Fields(strings.TrimSuffix(line, "\\\n")); len(words) > 1 && utf8.RuneCountInString(line)-1 > 80 {
 			ts.Fatalf("%d columns: %s", utf8.RuneCountInString(line)-1, line)
 		}

@@ -59,7 +59,7 @@ func TestOneLeakIsOneEntry(t *testing.T) {
 	enterModule(t, map[string]string{"a_test.go": source})
 	must(0, os.WriteFile("go.mod", []byte("module a.org/mine/v2\n\ngo 1.24\n"), 0o644))
 	compileOnce(t)
-	out := simrun(t, cli.ExitViolation, "test --shrink 1h -skip Again|Slow", "3 distinct failures", "12 more failures",
+	out := simrun(t, cli.ExitViolation, "test -v --shrink 1h -skip Again|Slow", "3 distinct failures", "12 more failures",
 		"the same cause fails TestVictim1,", "seed 1: TestVictim0: the failure needs", `| got "one\ntwo", want "one"`)
 	const want = "[seed 1: TestFirst\n seed 1: Example\n seed 1: TestVictim0\n]"
 	if got := regexp.MustCompile(`seed 1: \w+\n`).FindAllString(out, -1); fmt.Sprint(got) != want || strings.Contains(out, "TestVictim1:") {

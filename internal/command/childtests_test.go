@@ -277,7 +277,7 @@ func TestRaceBetweenChildren(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{"a_test.go": voterTests, "cmd/voter/main.go": voterProgram})
 	simrun(t, cli.ExitPass, "test --workers 1 -count 20 --max-delay 0")
-	out := simrun(t, cli.ExitViolation, "test --workers 1 -count 200 -failfast --shrink 1h", "two votes", "needs 1 delay")
+	out := simrun(t, cli.ExitViolation, "test -v --workers 1 -count 200 -failfast --shrink 1h", "two votes", "needs 1 delay")
 	fileFor := func(name string) string { return regexp.MustCompile(name + ` (\S+\.seed)`).FindStringSubmatch(out)[1] }
 	whole, small := fileFor("replay"), fileFor("explain")
 	if text := string(must(os.ReadFile(small))); !strings.Contains(text, "only-test = TestVote") {

@@ -46,19 +46,19 @@ const sorted = "test --workers 1 --shrink 0 "
 
 func worstFailureIsFirst(t *testing.T) {
 	out := simrun(t, cli.ExitViolation, sorted+"-count 20 -run Always|TimingSleep|TestOrder|Stuck|Library", "20 of 20 seeds fail")
-	want := "(?s)== Panics.*TestStuckA.*the same cause fails TestStuckB.*== Failures that need only.*TestOrder.*" +
-		"depend on the clock.*Library.*== Delays.*TimingSleep.*store_test.go:24.*every seed.*TestAlways.*next: .*TEST-stuck"
+	want := "(?s)== Panics.*TestStuckA.*the same cause fails TestStuckB.*shrink.*TEST-stuck.*== Failures that need only.*TestOrder.*" +
+		"depend on the clock.*Library.*== Delays.*TimingSleep.*store_test.go:24.*every seed.*TestAlways"
 	if !regexp.MustCompile(want).MatchString(out) || strings.Contains(out, "\nTestStuckB of") {
 		t.Error(out)
 	}
 	simrun(t, cli.ExitViolation, sorted+"-run Always|StuckA --format junit", `type="always"`, `type="crash"`)
 	simrun(t, cli.ExitViolation, sorted+"-run Always -json", `"Class":"always"`)
 	simrun(t, cli.ExitViolation, sorted+"-run TimingSelect -count 20 --format json", `"class": "timing"`, `(store_test.go:31)"`)
-	simrun(t, cli.ExitViolation, sorted+"-run RareOrder --seed 4 -count 100", "timing: delays outlast", "== Failures that need only")
+	simrun(t, cli.ExitViolation, sorted+"-run RareOrder -v --seed 4 -count 100", "timing: delays outlast", "== Failures that need only")
 }
 
 func panicBehindAssertionHasItsFile(t *testing.T) {
-	out := simrun(t, cli.ExitViolation, "test --workers 1 --shrink 1h -run Always|Stream --store store")
+	out := simrun(t, cli.ExitViolation, "test -v --workers 1 --shrink 1h -run Always|Stream --store store")
 	for _, file := range [...]string{"simrun-out/mine-TEST-panicked-1.seed", "simrun-out/mine-TEST-panicked-1-small.seed"} {
 		if !strings.Contains(out, file) || !strings.Contains(textOf(file), "only-test = TestStream") {
 			t.Errorf("%s is not named, or runs other tests:\n%s", file, out)
@@ -71,7 +71,7 @@ func panicBehindAssertionHasItsFile(t *testing.T) {
 }
 
 func entriesAreForPeople(t *testing.T) {
-	simrun(t, cli.ExitViolation, sorted+"-count 2 -run TwoMessages|Stream --out two",
+	simrun(t, cli.ExitViolation, sorted+"-count 2 -v -run TwoMessages|Stream --out two",
 		"TestTwoMessages of mine, in 2 of 2 seeds | store_test.go:200: want 1 got 2 no seed passes",
 		"then: ", "the mock lacks a call two/mine-TEST-failed-1-3.seed", "finding: TEST/failed: TestTwoMessages: t.FailNow()",
 		"closed channel, in mine.deliver (store.go:32)", "2 runs: 2 failed (2 distinct failures)")

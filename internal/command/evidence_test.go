@@ -124,7 +124,7 @@ func TestCampaignWithoutEvidenceIsInconclusive(t *testing.T) {
 	enterLateServer(t)
 	useFile()
 	const stored = " --store store --night "
-	command(t, cli.ExitPass, fewSeeds+stored+"1", "injected 1 kind of faults", "read back after a fault", "self-check passed", "all pass")
+	command(t, cli.ExitPass, fewSeeds+stored+"1 -v", "injected 1 kind of faults", "read back after a fault", "self-check passed", "all pass")
 	simrun(t, cli.ExitPass, "report store", "injected 1 kind of faults", "self-check passed")
 	command(t, cli.ExitPass, "campaign calm --seeds 1 --faults torn", "not checked: any fault")
 

@@ -101,7 +101,7 @@ func TestEachKindOfPlaceHasDelays(t *testing.T) {
 		"Receive": "before it receives", "Close": "before it closes", "Select": "before it enters a select", "WaitGroup": "before it changes a WaitGroup",
 		"File": "before it makes a system call", "Parent": "after it has started a goroutine", "Child": "before it begins", "Disk": "before it makes a system call", "Write": "before it makes a system call",
 	} {
-		out := simrun(t, cli.ExitViolation, "test -count 200 -failfast --shrink 1h -run ^Test"+test+"$", "the failure needs 1 delay of at most ")
+		out := simrun(t, cli.ExitViolation, "test -v -count 200 -failfast --shrink 1h -run ^Test"+test+"$", "the failure needs 1 delay of at most ")
 		simrun(t, cli.ExitPass, commandIn(t, out, "explain"), when, "(a_test.go:")
 	}
 }
@@ -152,9 +152,9 @@ func TestVote(t *testing.T) {
 func TestFromFlakyTestToItsFix(t *testing.T) {
 	buildsServers(t)
 	folder := enterModule(t, map[string]string{"a_test.go": votes})
-	out := simrun(t, cli.ExitViolation, "test -count=100 --shrink 1h --env DEBUG=a\\b", "| === RUN   TestVote", "a_test.go:38: 2 votes", "needs 1 delay of at most ", " of 100 seeds fail")
-	if strings.Count(out, "repeat:") != 1 || strings.Contains(out, "TestOther") {
-		t.Errorf("want one failure, and only the log of its test:\n%s", out)
+	out := simrun(t, cli.ExitViolation, "test -count=100 --shrink 1h --env DEBUG=a\\b", "found mine  seed ", "| a_test.go:38: 2 votes", "log: ", "files: ", " of 100 seeds fail")
+	if strings.Count(out, ".seed") != 1 || strings.Count(out, "2 votes") != 1 || strings.Contains(out, "TestOther") {
+		t.Errorf("want one message, one command, and no other test:\n%s", out)
 	}
 	whole, small := strings.TrimPrefix(commandIn(t, out, "replay"), "replay "), strings.TrimPrefix(commandIn(t, out, "explain"), "explain ")
 	stem := strings.TrimSuffix(whole, ".seed")
@@ -296,7 +296,7 @@ func TestLikeGoTest(t *testing.T) {
 		simrun(t, cli.ExitPass, "test "+line, parts...)
 	}
 	for line, parts := range map[string][]string{
-		"Silent":                        {"FAIL  mine  seed 1: TestSilent", "needs no delay", "TEST-failed"},
+		"Silent":                        {"FAIL  mine  seed 1: TestSilent", "| === RUN   TestSilent", "needs no delay", "TEST-failed"},
 		"Sub$ --format junit":           {`TEST/failed: TestSub/a_b: func TestSub(`, "TestSub/a_b: a_test.go:18: got 2027, want 2"},
 		"Hangs|Besides --shrink 0":      {"TestHangs: panic: test timed out", "a higher -timeout"},
 		"Panics":                        {"TestPanics: panic: no leader", "mine.TestPanics", "TEST-panicked"},
@@ -305,7 +305,7 @@ func TestLikeGoTest(t *testing.T) {
 		"Silent|Sub -count 9 -failfast": {"1 of 1 seeds fail"},
 		"Silent --store failed":         {"report failed"},
 	} {
-		simrun(t, cli.ExitViolation, "test -run "+line, parts...)
+		simrun(t, cli.ExitViolation, "test -v -run "+line, parts...)
 	}
 	simrun(t, cli.ExitViolation, "report failed", "Failed tests", "TEST/failed: TestSilent")
 
@@ -314,11 +314,11 @@ func TestLikeGoTest(t *testing.T) {
 		"[[known]]\nreason = \"flaky\"\nfinding = 'TEST/failed: TestTable/a'\n"
 	must(0, os.WriteFile("known.toml", []byte(known), 0o600))
 	simrun(t, cli.ExitPass, "test -run TestOne|Home --known known.toml", "ok    mine", "known", "; 1 passed")
-	simrun(t, cli.ExitViolation, "test -run TestOne|TestTwo --known known.toml --shrink 0", "FAIL  mine  seed 1: TestTwo")
+	simrun(t, cli.ExitViolation, "test -run TestOne|TestTwo --known known.toml --shrink 0", "found mine  seed 1: TestTwo")
 	simrun(t, cli.ExitViolation, "test -run TestOne|TestExits -failfast --known known.toml --shrink 0", "TestExits: exit code 1")
-	simrun(t, cli.ExitViolation, "test -run Table --known known.toml --shrink 0", "FAIL  mine  seed 1: TestTable/b")
+	simrun(t, cli.ExitViolation, "test -run Table --known known.toml --shrink 0", "found mine  seed 1: TestTable/b")
 	simrun(t, cli.ExitViolation, "test -run TestTwo -count 2 --store nights --shrink 0", "2 of 2 seeds fail") // other flags are another campaign
-	simrun(t, cli.ExitViolation, "test -run TestOne -short --known known.toml --shrink 0", "FAIL  mine  seed 1: TestOne", "got 2")
+	simrun(t, cli.ExitViolation, "test -run TestOne -short --known known.toml --shrink 0", "found mine  seed 1: TestOne", "got 2")
 	for line, part := range map[string]string{
 		"test -run a/*": "--run: error parsing", "test -cover": "run go test", "test a_test.go": "name packages", "test -vet all": "run go vet", "test -mod mod": "never changes go.mod", "test -parallel 0": "1 or more",
 		"test -cpu 0": "one number from 1 to 32", "test -list .": "go test -list", "test -shuffle x": "off, on or a number", "test --env UNSET_HERE": "must be NAME=VALUE", "test --max-delay 1h": "must be 0 to 1m",

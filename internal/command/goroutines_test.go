@@ -106,7 +106,7 @@ func TestRaceAndDeadlockOfAServer(t *testing.T) {
 		go func() { time.Sleep(time.Millisecond); beats++ }()
 	}
 	//deadlock`)
-	out := simrun(t, cli.ExitViolation, campaign+" --race", "CRASH/data-race", "in main.main.func1", "--race replay")
+	out := simrun(t, cli.ExitViolation, campaign+" --race -v", "CRASH/data-race", "in main.main.func1", "--race replay")
 	repeatsItself(t, "CRASH-data-race")
 	simrun(t, cli.ExitPass, "explain "+regexp.MustCompile(`\S+data-race\S+\.seed`).FindString(out), "the later read, by goroutine", "the earlier write, by goroutine")
 

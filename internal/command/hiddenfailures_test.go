@@ -135,7 +135,7 @@ func TestKnownEntriesOfTests(t *testing.T) {
 	simrun(t, cli.ExitInconclusive, test+"PanicsTable -args -test.skip=", "does not obey -test.skip")
 
 	// A failure of a later start has its files, replays, and shrinks.
-	out := simrun(t, cli.ExitViolation, test+"PanicsTable|FreshDisk --env VARIANT=a --shrink 1h", "no such file", "-files (1)", "needs no delay")
+	out := simrun(t, cli.ExitViolation, test+"PanicsTable|FreshDisk --env VARIANT=a --shrink 1h -v", "no such file", "-files (1)", "needs no delay")
 	simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), "this is the same run")
 	simrun(t, cli.ExitPass, commandIn(t, out, "explain"), "in the second start")
 

@@ -27,7 +27,7 @@ func TestEndlessLoopEndsTheCommand(t *testing.T) {
 	enterModule(t, map[string]string{"a_test.go": "package mine\n\nimport (\"os\"; \"testing\")\n\nfunc TestLoop(t *testing.T) { if os.Getenv(\"SKIP\") != \"\" { t.Skip() }; " +
 		"if os.Getenv(\"MENDED\") == \"\" { t.Error(\"bug\"); for {} } }\n\nfunc TestOther(t *testing.T) {}\n"})
 	compileOnce(t)
-	out := simrun(t, cli.ExitInternal, "test --hang 2s", "FAIL  mine  seed 1: the run did not end within 2s; it is in TestLoop, at mine.TestLoop (a_test.go:5)",
+	out := simrun(t, cli.ExitInternal, "test -v --hang 2s", "FAIL  mine  seed 1: the run did not end within 2s; it is in TestLoop, at mine.TestLoop (a_test.go:5)",
 		"; failed before: TestLoop: a_test.go:5: bug")
 	replay := commandIn(t, out, "replay")
 	simrun(t, cli.ExitInternal, replay+" --hang 2s", "mine.TestLoop")

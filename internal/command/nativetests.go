@@ -22,6 +22,7 @@ import (
 	"raftsim/internal/run/carryover"
 	"raftsim/internal/run/seedflags"
 	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 
@@ -38,7 +39,7 @@ func (t *testCommand) runNative() error {
 		return err
 	}
 	module := &gotest.Module{Own: t.ownFiles(), Out: t.cmd.Flag("out").Value.String()}
-	report := &testReport{testCommand: t, packages: make(map[string]*testedPackage)}
+	report := &testReport{testCommand: t, packages: make(map[string]*testedPackage), details: make(map[campaign.Run]string)}
 	flags := t.flags
 	flags.FailFast = flags.FailFast && !t.cmd.Flags().Changed("known") && !flags.AllowTiming // an accepted failure must not end the other tests
 	var systems []*gotest.System

@@ -86,11 +86,11 @@ func TestNativeTests(t *testing.T) {
 	command(t, cli.ExitViolation, test+"--run Skips --short", "store.awaitLeader", "still runs at the limit")
 
 	out := command(t, cli.ExitViolation, test+"--run Order --runs 20", " of 20 seeds fail")
-	failure := regexp.MustCompile(`(?s)(order a..).*?repeat: [^\n]*? (replay [^\n]+)`).FindStringSubmatch(out)
+	failure := regexp.MustCompile(`order a..`).FindStringSubmatch(out)
 	if failure == nil {
 		t.Fatal(out)
 	}
-	command(t, cli.ExitViolation, failure[2], failure[1], "reproduced")
+	command(t, cli.ExitViolation, commandIn(t, out, "replay"), failure[0], "reproduced")
 
 	for line, part := range map[string]string{
 		test + "--run Starts": "in TestStarts (--skip leaves out a test): the program starts another program (/bin/true)",
@@ -103,11 +103,15 @@ func TestNativeTests(t *testing.T) {
 	command(t, cli.ExitUsage, "test --native ./usesc", "the package mine/withc needs cgo")
 }
 
-// commandIn returns the arguments of the first command with a name in an output.
+// commandIn returns the arguments of the first command with a name in an output. Only -v prints the command replay;
+// without it, that command gets the whole case of the first finding.
 func commandIn(t *testing.T, out, name string) string {
 	t.Helper()
 	out = regexp.MustCompile(`\\\n +`).ReplaceAllString(out, "") // a long command has several lines
 	found := regexp.MustCompile(`(?m) (` + name + ` \S+\.seed)$`).FindStringSubmatch(out)
+	if other := regexp.MustCompile(`(?m) (?:shrink|explain) (\S+?)(-small)?\.seed$`).FindStringSubmatch(out); found == nil && other != nil && name == "replay" {
+		return "replay " + other[1] + ".seed"
+	}
 	if found == nil {
 		t.Fatalf("no command %s in\n%s", name, out)
 	}

@@ -140,7 +140,7 @@ func TestRestartsInventAndHideNoFailure(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 
-	out := simrun(t, cli.ExitInternal, "test --hang 2s "+flags+"Table", "1 of 1 seeds fail", "ran without TestTable/a//b+c")
+	out := simrun(t, cli.ExitInternal, "test -v --hang 2s "+flags+"Table", "1 of 1 seeds fail", "ran without TestTable/a//b+c")
 	_, out, _ = strings.Cut(out, "FAIL  mine  seed 1: TestTable/later")
 	simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), "an entry is lost", "this is the same run")
 }

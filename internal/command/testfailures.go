@@ -31,10 +31,16 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	head := fmt.Sprintf("FAIL  %s  seed %d: ", p.Package.Name, k.Seed)
 	text := head + cmp.Or(v.Test, v.Detail) + "\n"
 	if k.Signature == new(campaign.HangError).Result().Signature { // another run would not end either
-		r.print(w, p, head+v.Detail+"\n    repeat: "+r.command("replay", k.File)+"\n")
+		if !r.IsBrief() {
+			r.print(w, p, head+v.Detail+"\n    repeat: "+r.command("replay", k.File)+"\n")
+		}
 		return
 	}
 	kept, err := p.Keep(k.Written.Case, k.Identity, strings.TrimSuffix(k.File, ".seed"), r.campaign.Hang)
+	if r.IsBrief() {
+		r.details[k.Run] = r.timeoutAdvice("  ", v) + r.leftOutNote("  ", k) + r.logLines("  ", kept, err)
+		return
+	}
 	if k.Repeated {
 		kept.Excerpt = "the same cause as a failure above"
 	} else if k.Follows != "" {
@@ -45,26 +51,44 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	if v.Rule != "failed" || kept.Excerpt == "" || slices.ContainsFunc(k.Result.Known, isAlike) {
 		text += "    " + v.Detail + "\n"
 	}
-	text += v.Notes("    ")
-	if time.Duration(v.At) >= r.flags.Timeout && r.flags.Timeout > time.Minute {
-		text += "    Each run with this failure lasts until the timeout. With a lower -timeout, the search and shrink are faster.\n" +
-			"    If the tests only sleep that long, give a higher -timeout: it is for all tests of the package together.\n"
-	}
+	text += v.Notes("    ") + r.timeoutAdvice("    ", v)
 	if k.Diagnosis.Class == summary.Timing { // the summary has the others, which later seeds often change
 		text += "    " + k.Diagnosis.String() + "\n"
 	}
-	text += "    finding: " + k.Identity + "\n"
+	text += "    finding: " + k.Identity + "\n" + r.logLines("    ", kept, err)
+	r.print(w, p, text+"    repeat: "+r.command("replay", k.File)+"\n")
+}
+
+// Details implements subject.Reporter.
+func (r *testReport) Details(k campaign.Kept) string { return r.details[k.Run] }
+
+func (r *testReport) timeoutAdvice(indent string, v checker.Violation) string {
+	if time.Duration(v.At) < r.flags.Timeout || r.flags.Timeout <= time.Minute {
+		return ""
+	}
+	return r.prose(indent, "Each run with this failure lasts until the timeout. With a lower -timeout, the search and shrink are faster.") +
+		r.prose(indent, "If the tests only sleep that long, give a higher -timeout: it is for all tests of the package together.")
+}
+
+func (r *testReport) leftOutNote(indent string, k campaign.Kept) string {
+	if k.Without == "" || k.Inherited {
+		return ""
+	}
+	return r.prose(indent, "This run has left out "+sim.Printable(k.Without)+", which the test may need.")
+}
+
+// logLines takes the results of gotest.System.Keep.
+func (r *testReport) logLines(indent string, kept *gotest.Kept, err error) string {
+	text := indent + "log:    " + kept.Log + "\n"
 	if errors.As(err, new(*sim.StoppedError)) {
-		text += "    an interrupt or --hang has cut the log short\n"
+		text = r.prose(indent, "an interrupt or --hang has cut the log short")
 	} else if err != nil {
-		text += fmt.Sprintf("    the log and the files are not whole: %v\n", err)
-	} else {
-		text += "    log:    " + kept.Log + "\n"
+		text = r.prose(indent, fmt.Sprintf("the log and the files are not whole: %v", err))
 	}
 	if kept.Files > 0 {
-		text += fmt.Sprintf("    files:  %s (%d)\n", kept.Folder, kept.Files)
+		text += fmt.Sprintf("%sfiles:  %s (%d)\n", indent, kept.Folder, kept.Files)
 	}
-	r.print(w, p, text+"    repeat: "+r.command("replay", k.File)+"\n")
+	return text
 }
 
 // quoted returns the lines of an excerpt. Its stacks can fill many screens.

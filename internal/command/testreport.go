@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/gotest"
+	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -20,6 +21,7 @@ import (
 type testReport struct {
 	*testCommand
 	packages map[string]*testedPackage // by scenario
+	details  map[campaign.Run]string   // for Details
 }
 
 type testedPackage struct {
@@ -65,6 +67,19 @@ func (r *testReport) print(w io.Writer, p *testedPackage, text string) {
 	}
 }
 
+// IsBrief implements subject.Reporter.
+func (r *testReport) IsBrief() bool {
+	return !r.verbose && !r.json && r.cmd.Flag("format").Value.String() == "text"
+}
+
+// prose returns a sentence as lines. Only the brief form wraps it.
+func (r *testReport) prose(indent, text string) string {
+	if r.IsBrief() {
+		return summary.Wrapped(indent, text)
+	}
+	return indent + text + "\n"
+}
+
 // HaltRunsAt lets package cli stop all runs after a signal.
 func (r *testReport) HaltRunsAt(halt sim.Stopper) {
 	for _, p := range r.packages {
@@ -88,7 +103,7 @@ func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 	undecided := res.Verdict == scenarios.Inconclusive && p.last.Passed+p.last.Failed > 0
 	p.undecided += evidence.One(undecided)
 	if p.left == "" && (undecided || res.Evidence.TestsLeft.Sum() > 0 || len(res.Evidence.NotBegun) > 0) {
-		p.left = fmt.Sprintf("    seed %d: %s\n", run.Seed, sim.Printable(res.Undecided))
+		p.left = r.prose("    ", fmt.Sprintf("seed %d: %s", run.Seed, sim.Printable(res.Undecided)))
 	}
 	if p.Verbose {
 		r.print(w, p, fmt.Sprintf("=== SEED  %d\n", run.Seed))

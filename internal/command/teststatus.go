@@ -86,7 +86,12 @@ func (r *liveReport) Failed(run campaign.Run, v checker.Violation) {
 		r.status.Reported(key) // the beginning of its message may not have shown the cause
 		return
 	}
-	name, without := r.nameOf(run.Scenario), ""
+	r.status.Announce(key, r.nameOf(run.Scenario), r.news(run, v))
+}
+
+// news returns the line that announces a failure.
+func (r *liveReport) news(run campaign.Run, v checker.Violation) string {
+	without := ""
 	if run.Without != "" {
 		without = " without " + run.Without + ", which the test may need"
 	}
@@ -94,7 +99,10 @@ func (r *liveReport) Failed(run campaign.Run, v checker.Violation) {
 	if v.Message != "" {
 		text = cmp.Or(v.Test, "in no single test") + ": " + v.Message
 	}
-	r.status.Announce(key, name, fmt.Sprintf("found %s  seed %d%s: %s", name, run.Seed, without, text))
+	if start := fmt.Sprintf("%.*s", summary.Width, text); r.IsBrief() && start != text { // the summary has the rest
+		text = start + "..."
+	}
+	return fmt.Sprintf("found %s  seed %d%s: %s", r.nameOf(run.Scenario), run.Seed, without, text)
 }
 
 // PutLast implements campaign.TestWatcher.
@@ -127,9 +135,11 @@ func (r *liveReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 func (r *liveReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	r.testReport.Found(w, k, usual)
 	v, _ := k.Result.Primary()
-	r.status.Reported(keyOf(k.Scenario, v))
-	if k.Without != "" && !k.Inherited {
-		r.print(w, r.packages[k.Scenario], "    This run has left out "+sim.Printable(k.Without)+", which the test may need.\n")
+	isNew := r.status.Reported(keyOf(k.Scenario, v))
+	if p := r.packages[k.Scenario]; !r.IsBrief() {
+		r.print(w, p, r.leftOutNote("    ", k))
+	} else if isNew && !k.Inherited && !k.Repeated && k.Diagnosis.Class != summary.Limit {
+		r.print(w, p, sim.Printable(r.news(k.Run, v))+"\n")
 	}
 }
 

@@ -114,7 +114,7 @@ func (r *testReport) skippedTests(w io.Writer, p *testedPackage, skips evidence.
 			return
 		}
 		named = append(named, test)
-		r.print(w, p, "    skipped "+sim.Printable(text)+"\n")
+		r.print(w, p, r.prose("    ", "skipped "+sim.Printable(text)))
 	}
 }
 
@@ -124,7 +124,7 @@ func (r *testReport) leaks(w io.Writer, p *testedPackage, leaks evidence.ByName)
 	if r.flags.Leaks || len(leaks) == 0 {
 		return
 	}
-	r.print(w, p, "    note: the tests leave goroutines that can never go on; with --leaks, each place is a failure\n")
+	r.print(w, p, r.prose("    ", "note: the tests leave goroutines that can never go on; with --leaks, each place is a failure"))
 	var waits []string
 	lines, tests := map[string]string{}, map[string]int{} // by wait
 	for _, leak := range leaks {
@@ -132,7 +132,7 @@ func (r *testReport) leaks(w io.Writer, p *testedPackage, leaks evidence.ByName)
 		wait := evidence.WaitOfLeak(text)
 		if tests[wait] == 0 {
 			waits = append(waits, wait)
-			lines[wait] = fmt.Sprintf("    in %s: %s", sentences.Counted(int(leak.Count), "seed"), sim.Printable(text))
+			lines[wait] = fmt.Sprintf("in %s: %s", sentences.Counted(int(leak.Count), "seed"), sim.Printable(text))
 		}
 		tests[wait]++
 	}
@@ -140,7 +140,7 @@ func (r *testReport) leaks(w io.Writer, p *testedPackage, leaks evidence.ByName)
 		if tests[wait] > 1 {
 			lines[wait] += "; also in " + sentences.Counted(tests[wait]-1, "other test")
 		}
-		r.print(w, p, lines[wait]+"\n")
+		r.print(w, p, r.prose("    ", lines[wait]))
 	}
 	if len(leaks) >= evidence.MostLeaks {
 		r.print(w, p, "    the list is full, so there may be further tests and places\n")

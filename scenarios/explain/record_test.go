@@ -419,7 +419,7 @@ func TestOlderRecordsKeepTheirPlaces(t *testing.T) {
 	p.add("east", kind.Passes, "goroutine 1 locks", "line", "")
 	p.add("east", kind.Passes, "goroutine 2 sends", "line", "")
 	h := history{Record: &p.Record, before: p.Events}
-	if got := h.testNeeds()[0]; !strings.HasSuffix(got, "order: goroutine 1 locks; goroutine 2 sends.") {
+	if got := h.testNeeds(false)[0]; !strings.HasSuffix(got, "order: goroutine 1 locks; goroutine 2 sends.") {
 		t.Error(got)
 	}
 }

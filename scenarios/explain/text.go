@@ -106,6 +106,10 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	p.head("What broke")
 	broken := e.Violation
 	broken.Detail, broken.MissingSync = e.headline(p), checker.MissingSync{}
+	isBrief := e.real && !o.All
+	if isBrief {
+		broken.Step = 0
+	}
 	p.paragraph("  ", campaign.ViolationLine(broken))
 	if broken.Limitations != "" {
 		p.block(func(w io.Writer) { fmt.Fprint(w, broken.Notes("  ")) }) // a note can have a flag to copy, so it keeps one line
@@ -134,54 +138,58 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	if !standstill {
 		p.list("The stack", e.Stack)
 	}
-	hasOddPart := e.real && !o.All
-	if hasOddPart {
+	if isBrief {
 		e.writeOdd(p)
 	}
 	e.writeElections(p)
 	p.list("Who waits for whom", e.Waits)
-	e.writeServers(p)
+	if !isBrief || standstill || len(e.Servers) > 1 && e.Violation.MissingSync.Identity == "" {
+		e.writeServers(p)
+	}
 	p.list("The errors that clients got", e.Errors)
-	if len(e.LastLines) > 0 && (standstill || !hasOddPart) {
+	if len(e.LastLines) > 0 && (standstill || !isBrief) {
 		p.head("The last distinct log lines")
 		p.block(func(w io.Writer) { lastLines(w, e.LastLines, o.All) })
 	}
 	e.writeGoroutines(p)
 	if e.Violation.Rule == ownJudge {
 		p.list("What was lost later, before the checker ran", e.Losses)
-	} else if !hasOddPart {
+	} else if !isBrief {
 		p.list("What its files lost", e.Losses)
 	}
 	if !e.real {
 		e.writeNeeds(p)
 	}
-	if !hasOddPart {
+	if !isBrief {
 		p.head("What led to it")
 		rows := e.choose(o.All)
 		p.events(rows, rows, logs)
 	}
 	e.writeFollowed(p)
-	p.head("What was promised")
-	p.paragraph("  ", e.Promise)
-	p.head("Which step broke it")
-	for _, sentence := range e.Broken {
-		if !strings.Contains(e.Why, sentence) {
+	steps := slices.DeleteFunc(slices.Clone(e.Broken), func(sentence string) bool { return strings.Contains(e.Why, sentence) })
+	if !isBrief {
+		p.head("What was promised")
+		p.paragraph("  ", e.Promise)
+	}
+	if !isBrief || len(steps) > 1 { // the first one repeats the end of the story
+		p.head("Which step broke it")
+		for _, sentence := range steps {
 			p.paragraph("  ", sentence)
 		}
 	}
-	e.writeCommands(p, logs)
+	e.writeCommands(p, logs, isBrief)
 }
 
 // writeCommands writes the commands that help next.
-func (e *Explanation) writeCommands(p *page, logs bool) {
+func (e *Explanation) writeCommands(p *page, logs, isBrief bool) {
 	command := func(head, line string) {
 		p.head(head)
 		fmt.Fprintf(p, "    %s\n", line)
 	}
-	if p.Follow != "" && logs {
+	if p.Follow != "" && logs && !isBrief {
 		command("Follow another word through all logs", p.Follow)
 	}
-	if p.Export != "" && e.real {
+	if p.Export != "" && e.real && (!isBrief || e.serverAsserts()) {
 		line := p.Export
 		if times := e.exportTimes(); len(times) > 0 {
 			line += " \\\n        --at " + strings.Join(times, ",")
@@ -194,6 +202,9 @@ func (e *Explanation) writeCommands(p *page, logs bool) {
 	}
 	if p.View != "" {
 		command("See it in the browser", p.View)
+	}
+	if p.View != "" && isBrief {
+		p.paragraph("  ", "explain --trace adds all steps, the rule, and commands for logs and files.")
 	}
 }
 
@@ -215,7 +226,7 @@ func (p *page) events(explained, rows []row, logs bool) {
 func (e *Explanation) writeNeeds(p *page) {
 	head := "What the failure needs"
 	if !e.Shrunk || p.CutShort {
-		title, advice := "This case is not shrunk", "Most of what follows has probably nothing to do with the violation. Look for a smaller case first"
+		title, advice := "This case is not shrunk", "It has steps that may not matter: most of what follows has probably nothing to do with the violation. Look for a smaller case first"
 		if p.CutShort {
 			title, advice = "This case is not fully shrunk", "The search for a smaller case was cut short, so the failure may not need all that follows. Finish the search first"
 		}

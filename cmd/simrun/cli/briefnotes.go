@@ -31,7 +31,7 @@ func (a *app) addBriefNotes(sum *summary.Summary, s *campaign.Summary, silent si
 	sum.Known = knownFindings(s)
 	for _, line := range []briefLine{briefKnown(s, f.night), warnings} {
 		if len(line) > 0 {
-			sum.Lines = append(sum.Lines, strings.Join(line, "; "))
+			sum.Warnings = append(sum.Warnings, strings.Join(line, "; "))
 		}
 	}
 	if sum.Evidence == nil { // the evidence names them

@@ -51,7 +51,7 @@ func writeExactEntries(w io.Writer, s *campaign.Summary) {
 			continue
 		}
 		writeOlderName(w, u, s.HiddenBy(i))
-		fmt.Fprintf(w, "%s is broad, and can hide new bugs. These entries replace it:\n", u.Place)
+		wrap(w, "", "  ", u.Place+" is broad, and can hide new bugs. These entries replace it:")
 		shown := entries[:min(len(entries), campaign.MaxFindingsOfARule)]
 		fmt.Fprintf(w, "  %s\n", strings.ReplaceAll(strings.Join(shown, "\n"), "\n", "\n  "))
 		if more := len(entries) - len(shown); more > 0 {

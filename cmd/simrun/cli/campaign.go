@@ -205,6 +205,9 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 		fmt.Fprintf(a.err, "%s: interrupted: %s, seed %d does not count; it was in %s\n", a.name, scenario, seed, where)
 	}
 	a.useReporter(ctx, f, show)
+	if a.isBrief() {
+		a.onlyAnnounce(f, show)
+	}
 	f.setup = a.checkSetup(ctx, f, show)
 	f.control = a.runControl(ctx, f)
 	if f.store.dir != "" {

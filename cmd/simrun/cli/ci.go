@@ -168,7 +168,7 @@ func (f *FindingReport) check() check {
 		lines = append(lines, knownBefore(f.Before))
 	}
 	if len(f.Also) > 0 && f.Class == "" { // each failure of a Go test has its own check
-		lines = append(lines, alsoWords(f.Also))
+		lines = append(lines, alsoWords(f.Also, false))
 	}
 	if f.Earlier != "" {
 		lines = append(lines, "Found before: "+f.Earlier)

@@ -87,21 +87,21 @@ func (a *app) packageOf(scenario string) string {
 	return scenario
 }
 
-// writeFailure writes the lines below that title.
-func (e entry) writeFailure(w io.Writer) {
+// writeFailure writes the lines below that title. In the brief form, a command with the seed file follows.
+func (e entry) writeFailure(w io.Writer, isBrief bool) {
 	v, _ := e.Result.Primary()
 	wrap(w, "  | ", "  | ", cmp.Or(v.Message, v.Detail))
 	if e.Diagnosis.Reason != "" {
 		wrap(w, "  ", "    ", e.Diagnosis.Reason)
 	}
-	fmt.Fprint(w, v.Notes("  "))
+	writeLimitations(w, v)
 	if len(e.others) > 0 {
 		wrap(w, "  ", "    ", "the same cause fails "+strings.Join(e.others, ", "))
 	}
 	if e.surplus > 0 {
 		wrap(w, "  ", "    ", "with this cause, but without a seed file or a class: "+counted(uint64(e.surplus), "more failure"))
 	}
-	if e.File != "" {
+	if e.File != "" && !isBrief {
 		fmt.Fprintf(w, "  %s\n", cmp.Or(e.Small, e.File))
 	}
 	for _, k := range e.later {

@@ -210,9 +210,14 @@ func findingNotes(prefix string, findings []campaign.Finding) (notes []string) {
 }
 
 // alsoWords names the other violations in the runs of a finding.
-func alsoWords(also []CountedFinding) string {
+func alsoWords(also []CountedFinding, isBrief bool) string {
+	const mostNamed = 2
 	var parts []string
-	for _, f := range also {
+	for i, f := range also {
+		if isBrief && i == mostNamed {
+			parts = append(parts, fmt.Sprintf("%d more (-v)", len(also)-i))
+			break
+		}
 		parts = append(parts, fmt.Sprintf("%s (%d, first seed %s)", sim.Printable(f.Identity), f.Runs, f.Seed))
 	}
 	return "also in these runs: " + strings.Join(parts, "; ")

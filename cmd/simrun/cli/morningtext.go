@@ -21,19 +21,22 @@ const screenLines = 24
 func (a *app) writeMorningText(m *nightreport.Report, o *nightreport.Outline) error {
 	s := m.Summary(o, partLines)
 	s.Verdict = a.verdictLines(o.Headline())
+	s.Verbose = a.verbose
 	w := new(strings.Builder)
 	if a.verbose {
 		a.writeGroups(w, o.Groups)
 		a.writeLists(w, o.Lists)
 	} else {
-		a.writeOnlyFinding(w, o.Groups)
+		if len(s.Findings) == 1 {
+			s.Findings[0].Details += soleFindingLines(o.Groups)
+		}
 		a.writeWarnings(w, o.Lists)
 		s.Next = a.again([]string{"out"}, "-v")
 	}
 	if len(m.Causes) > 0 {
 		s.Next = a.again([]string{"out"}, campaign.Quoted(sim.Printable(m.Causes[0].Findings[0])))
 	}
-	s.Next = a.folded(s.Next)
+	s.Next = folded(s.Next)
 	if w.Len() > 0 {
 		fmt.Fprintln(w)
 	}
@@ -66,16 +69,26 @@ func (a *app) writeLists(w io.Writer, lists []nightreport.List) {
 	}
 }
 
-// writeOnlyFinding writes the card of a finding if no other counts, because the report then has room for it.
-func (a *app) writeOnlyFinding(w io.Writer, groups []nightreport.Group) {
+// soleFindingLines describes a finding if no other counts, because the report then has room for it.
+func soleFindingLines(groups []nightreport.Group) string {
 	var cards []nightreport.Card
 	for _, g := range groups {
 		cards = append(cards, g.Cards...)
 	}
-	if cards = slices.DeleteFunc(cards, func(c nightreport.Card) bool { return !c.Counts }); len(cards) == 1 {
-		fmt.Fprintln(w)
-		a.writeCard(w, &cards[0])
+	cards = slices.DeleteFunc(cards, func(c nightreport.Card) bool { return !c.Counts })
+	if len(cards) != 1 {
+		return ""
 	}
+	w, c := new(strings.Builder), &cards[0]
+	writeItem(w, "", c.Sentence)
+	writeItem(w, "", c.Brief)
+	commands := c.Replay()
+	if at := slices.IndexFunc(c.Commands, func(c campaign.Command) bool { return c.What == "explain" }); at >= 0 {
+		commands = c.Commands[at : at+1]
+	}
+	writeCommands(w, "  ", commands)
+	writeEntryOf(w, c)
+	return w.String()
 }
 
 // writeWarnings writes the lines of the lists on which the reader should act.
@@ -136,6 +149,10 @@ func (a *app) writeCard(w io.Writer, c *nightreport.Card) {
 		fmt.Fprintf(w, "  %-10s %s\n", "page:", c.Page)
 	}
 	writeCommands(w, "  ", c.Commands)
+	writeEntryOf(w, c)
+}
+
+func writeEntryOf(w io.Writer, c *nightreport.Card) {
 	if len(c.KnownLines) > 0 {
 		fmt.Fprintf(w, "  To list it as known, add to the file of --known:\n    %s\n", strings.Join(c.KnownLines, "\n    "))
 	}

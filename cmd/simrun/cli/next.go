@@ -16,9 +16,11 @@ func (a *app) nextCommand(s *campaign.Summary, f *campaignFlags) string {
 	switch {
 	case f.night != nil:
 		return a.program() + " report " + campaign.Quoted(f.store.dir)
+	case len(s.Findings) > 0 && a.isBrief(): // each has its command
+		return ""
 	case len(s.Findings) > 0:
 		worst := slices.MinFunc(entriesOf(s), func(x, y entry) int { return x.ranked().Compare(y.ranked()) })
-		return a.nextForFinding(worst.Kept, f)
+		return a.nextForFinding(worst.Kept, f).Line
 	case s.Empty():
 		return ""
 	case a.code == ExitPass && f.time == 0:
@@ -32,18 +34,24 @@ func (a *app) nextCommand(s *campaign.Summary, f *campaignFlags) string {
 	return ""
 }
 
-func (a *app) nextForFinding(k campaign.Kept, f *campaignFlags) string {
-	switch {
-	case k.Diagnosis.Class == summary.Limit:
-		return ""
-	case k.Small != "":
-		return a.program() + " explain " + campaign.Quoted(k.Small)
-	case k.File != "":
-		return a.program() + " shrink " + campaign.Quoted(k.File)
-	case a.subject.Reporter != nil:
-		return ""
+// nextForFinding returns the one command for a finding, or the zero value.
+func (a *app) nextForFinding(k campaign.Kept, f *campaignFlags) campaign.Command {
+	command := func(name, file string) campaign.Command {
+		return campaign.Command{What: name, Line: a.program() + " " + name + " " + campaign.Quoted(file)}
 	}
-	return a.commands(k, f.set)[0].Line
+	switch v, _ := k.Result.Primary(); {
+	case k.Diagnosis.Class == summary.Limit, k.File == "" && a.subject.Reporter != nil:
+		return campaign.Command{}
+	case k.Small != "":
+		return command("explain", k.Small)
+	case k.File == "":
+		return a.commands(k, f.set)[0]
+	case v.MissingSync.InTrial, k.Signature == new(campaign.HangError).Result().Signature: // these cannot be shrunk
+		return command("replay", k.File)
+	case k.Unconfirmed:
+		return a.workLeft(k)
+	}
+	return command("shrink", k.File)
 }
 
 // again returns the command line without some flags, and with further words.
@@ -102,10 +110,7 @@ func shellWord(word string) string {
 	return strings.TrimSuffix(word, rest) + campaign.Quoted(rest)
 }
 
-// folded breaks a long next command into lines. A pass has no room for that.
-func (a *app) folded(command string) string {
-	if a.code == ExitPass {
-		return command
-	}
+// folded breaks a long next command into lines.
+func folded(command string) string {
 	return strings.TrimPrefix(foldCommand(summary.NextTitle, "    ", command), summary.NextTitle)
 }

@@ -17,8 +17,7 @@ import (
 	"raftsim/sim"
 )
 
-// reportCampaign sums up. The findings were told one by one before, so it lists them with the
-// number of runs only.
+// reportCampaign sums up.
 func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	silent := a.silentFaults(s)
 	if a.document() {
@@ -73,9 +72,9 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 // summaryOf returns the summary of a campaign, without its notes.
 func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary {
 	sum := &summary.Summary{
-		Subject: a.tested(s.Scenarios...), Evidence: evidenceOf(s), SelfCheck: f.control, Next: a.folded(a.nextCommand(s, f)),
+		Subject: a.tested(s.Scenarios...), Evidence: evidenceOf(s), SelfCheck: f.control, Next: folded(a.nextCommand(s, f)),
 		Verdict: a.verdictLines(a.campaignWords(s, f)), Passed: a.code == ExitPass, Failed: s.Verdicts[scenarios.Violation] > 0,
-		Origin: a.originWords(s.Scenarios...),
+		Origin: a.originWords(s.Scenarios...), Verbose: !a.isBrief(),
 	}
 	if sum.Passed && a.subject.Unused != "" {
 		sum.Next = a.program() + " --cluster . campaign mixed"
@@ -105,29 +104,6 @@ func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary 
 		}
 	}
 	return sum
-}
-
-func (a *app) findingDetails(s *campaign.Summary, finding entry, f *campaignFlags) string {
-	w := new(strings.Builder)
-	if finding.Diagnosis.Class != 0 {
-		finding.writeFailure(w)
-	} else if len(s.Scenarios) > 1 {
-		for _, place := range a.places(s, finding.Identity, f.set) {
-			wrap(w, "  ", "    ", place.words())
-		}
-	}
-	if also := countedFindings(s.Besides(finding.Identity)); len(also) > 0 && a.subject.Reporter == nil { // there they are findings
-		wrap(w, "  ", "    ", alsoWords(also))
-	}
-	if finding.Unconfirmed && finding.File != "" {
-		writeCommands(w, "  ", []campaign.Command{a.workLeft(finding.Kept)})
-		writeUntriedAdditions(w, finding.Kept.Result)
-	}
-	if page := f.written[finding.File]; page != "" {
-		wrapWords(w, "  ", "    ", []string{"page:", page})
-	}
-	writeFurther(w, furtherCases(s, finding.Finding))
-	return w.String()
 }
 
 func (a *app) verdictLines(verdict string) string {

@@ -9,16 +9,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/report/summary"
 	"raftsim/scenarios/campaign"
 )
 
 // columns is the width of text reports. Only words that are longer stand out: paths, and commands
-// to paste. So do the short notes of a campaign.
-const columns = 80
+// to paste.
+const columns = summary.Width
 
 // addVolume gives a command the flags that say how much it prints.
 func (a *app) addVolume(cmd *cobra.Command) {
-	cmd.Flags().BoolVarP(&a.verbose, "verbose", "v", false, "also print the counters of the runs, and the notes of a campaign in full")
+	cmd.Flags().BoolVarP(&a.verbose, "verbose", "v", false, "also print the counters of the runs, and a campaign's findings and notes in full")
 	cmd.Flags().BoolVarP(&a.quiet, "quiet", "q", false, "print findings and errors only")
 }
 

@@ -89,6 +89,9 @@ type Reporter interface {
 	// These get a finding, and the usual text about it or about its smaller case.
 	Found(w io.Writer, k campaign.Kept, usual string)
 	Shrunk(w io.Writer, k campaign.Kept, usual string)
+	// IsBrief reports whether Found only announces a finding. Details then returns further lines for its place in the summary.
+	IsBrief() bool
+	Details(campaign.Kept) string
 	// Ended gets the notes about known findings and the store, and the summary to complete and write.
 	Ended(w io.Writer, s *campaign.Summary, notes string, last *summary.Summary)
 }

@@ -13,6 +13,7 @@
 // "cd" names the folder of all later commands, from the root of the repository; one that begins with ".." goes up from
 // the last folder. The command must print the words of the result in this order. Spaces and line ends do not count.
 // The word "..." stands for any words, and the output may have more words before and after the result.
+// Lines of progress do not count.
 //
 // A fence for go, toml or txtar is a listing, which has no commands.
 package pagetest
@@ -88,10 +89,15 @@ func parse(text string) (p page) {
 	return p
 }
 
+// progress matches the lines that depend on the speed of the machine. The first worker to see a test fail announces it.
+var progress = regexp.MustCompile(`(?m)^(([\d.]+[hms]+/?)+: |found \S+  seed \d).*\n`)
+
+func withoutProgress(text string) string { return progress.ReplaceAllString(text, "") }
+
 // compare returns an error if the command has no stated result, or if output does not have it.
 func (c command) compare(output string) error {
-	rest, stated := strings.Fields(output), false
-	for part := range strings.SplitSeq(" "+strings.Join(strings.Fields(c.result), "  ")+" ", " ... ") {
+	rest, stated := strings.Fields(withoutProgress(output)), false
+	for part := range strings.SplitSeq(" "+strings.Join(strings.Fields(withoutProgress(c.result)), "  ")+" ", " ... ") {
 		words := strings.Fields(part)
 		stated = stated || len(words) > 0
 		for len(rest) >= len(words) && !slices.Equal(rest[:len(words)], words) {

@@ -74,13 +74,11 @@ func Files(rec *record.Record, at machinecopy.Moment) map[string][]byte {
 		why = &explain.Explanation{Shrunk: true}
 	}
 	r.add("# " + campaign.Markdown(title(r.finding)))
-	r.add(introduction)
+	r.addResult(why)
+	r.add("## Steps", introduction)
 	if remark := r.finding.Parts.OnCase; remark != "" {
 		r.add(onDiskModels + campaign.Markdown(remark) + ".")
 	}
-	r.addVersions()
-	r.addStarts()
-	r.add("## Steps", onSteps)
 	if !why.Shrunk || rec.CutShort {
 		r.add("**This case is not fully shrunk:** the failure probably does not need all of these steps.")
 	}
@@ -90,8 +88,12 @@ func Files(rec *record.Record, at machinecopy.Moment) map[string][]byte {
 	if len(shown) < len(all) {
 		r.add(fmt.Sprintf("These are %d of %d steps; bulk writes, earlier steps and failed requests are left out first. [steps.md](steps.md) has all.", len(shown), len(all)))
 	}
-	r.add(whereItShows(shown), numbered(shown))
-	r.addResult(why)
+	r.add(whereItShows(shown), numbered(shown), onSteps)
+	r.addVersions()
+	r.addStarts()
+	if r.finding.Rule != "" {
+		r.addLogsAndStack(why)
+	}
 	r.add("## Files", "The files show this moment of the run: "+code(at.Folder())+".\n"+onFiles)
 	files[FirstPage] = []byte(strings.TrimSuffix(r.text.String(), "\n"))
 	return files
@@ -156,18 +158,21 @@ func (r *report) addResult(why *explain.Explanation) {
 		return
 	}
 	shows := r.Event(f.Shows)
-	r.add("## Expected", campaign.Markdown(expected(f)))
 	r.add("## Seen", fmt.Sprintf("At %s, on %s:", seconds(shows.At), cmp.Or(shows.Proc, "the cluster")))
 	seen := f.Detail
 	for _, part := range []string{f.Parts.OnCase, f.Parts.Advice, f.Parts.Operations} { // the steps have the operations
 		seen = strings.Replace(seen, part, "", 1)
 	}
-	r.add("> "+campaign.Markdown(seen), campaign.Markdown(why.Why))
+	r.add("> "+campaign.Markdown(seen), campaign.Markdown(why.Why), "Expected: "+campaign.Markdown(expected(f)))
 	if cause := names.Cause(f.Violation); cause != "" {
 		r.add("## Cause", campaign.Markdown(cause))
 	}
+}
+
+func (r *report) addLogsAndStack(why *explain.Explanation) {
+	r.add("## Logs and stack")
 	stack := strings.Join(why.Stack, "\n")
-	for _, number := range f.Contradicts {
+	for _, number := range r.finding.Contradicts {
 		e := r.Event(number)
 		if e.Kind == kind.Panicked && e.Str("stack") != "" {
 			stack = e.Str("reason") + "\n\n" + e.Str("stack")
@@ -186,10 +191,10 @@ func (r *report) addResult(why *explain.Explanation) {
 		r.add("The last distinct log lines:", fenced("text", strings.Join(lines, "\n")))
 	}
 	if stack == "" {
-		r.add("## Stack", "This failure has no stack of its own. The file goroutines of each server has its stacks.")
+		r.add("This failure has no stack of its own. The file goroutines of each server has its stacks.")
 		return
 	}
-	r.add("## Stack", fenced("text", strings.TrimSpace(stack)))
+	r.add("The stack:", fenced("text", strings.TrimSpace(stack)))
 }
 
 func title(f record.Finding) string {

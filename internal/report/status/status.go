@@ -130,12 +130,15 @@ func (b *Board) Announce(key, pkg, text string) {
 	}
 }
 
-// Reported drops the line of a key, because other output has said the same.
-func (b *Board) Reported(key string) {
+// Reported drops the line of a key, because other output says the same. It returns false if it is too late for that.
+func (b *Board) Reported(key string) (isNew bool) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
+	hasKey := func(n news) bool { return n.key == key }
+	isNew = !b.told[key] || slices.ContainsFunc(b.news, hasKey)
 	b.told[key] = true
-	b.news = slices.DeleteFunc(b.news, func(n news) bool { return n.key == key })
+	b.news = slices.DeleteFunc(b.news, hasKey)
+	return isNew
 }
 
 // Guard returns a writer whose lines do not mix with those of the board.

@@ -5,6 +5,7 @@ package summary
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -18,13 +19,14 @@ type Summary struct {
 	Findings []Finding // in any order
 	Notes    []string  // sentences about stores, and about runs without a verdict
 	Known    []Known   // in any order
-	Lines    []string  // notes that are not wrapped: warnings, and commands
+	Warnings []string  // about known entries, and about runs that were left out
+	Lines    []string  // they end in a command, so they are not wrapped
 
 	Subject    string            // "the servers of cluster.toml"
 	Origin     string            // of its build, or ""
 	Evidence   *evidence.Verdict // nil for Raft cores
 	SelfCheck  *evidence.Control // nil without such a run
-	Facts      []string          // what else was tested
+	Facts      []string          // further figures, for Verbose
 	Faults     []string          // of a pass of Raft: the families that took effect
 	Checked    string            // of such a pass
 	Exemptions checker.Exemptions
@@ -32,6 +34,7 @@ type Summary struct {
 
 	Next    string // a command for a shell, or ""
 	Verdict string // whole lines
+	Verbose bool   // it also has the figures on which a user cannot act
 	Passed  bool   // the exit code is 0
 	Failed  bool   // runs have violations, which often cause the gaps in their evidence
 }
@@ -72,24 +75,9 @@ func (s *Summary) knownLines() (lines []string) {
 	return lines
 }
 
-const (
-	usualWidth = 80
-	passLines  = 10 // a pass gets wider lines until it has at most so many
-)
-
 // String returns the lines.
 func (s *Summary) String() string {
-	const widthStep, widest = 10, 1000
-	text, most := s.inWidth(usualWidth), passLines+max(0, len(s.knownLines())-1)
-	for width := usualWidth; s.Passed && strings.Count(text, "\n") > most && width < widest; {
-		width += widthStep
-		text = s.inWidth(width)
-	}
-	return text
-}
-
-func (s *Summary) inWidth(width int) string {
-	p := &page{width: width}
+	p := new(page)
 	findings := slices.SortedStableFunc(slices.Values(s.Findings), Finding.Compare)
 	for i, f := range findings {
 		if i == 0 || f.heading() != findings[i-1].heading() {
@@ -101,10 +89,10 @@ func (s *Summary) inWidth(width int) string {
 	if len(findings) > 0 {
 		p.line("")
 	}
-	for _, note := range s.Notes {
+	for _, note := range slices.Concat(s.Notes, s.knownLines(), s.Warnings) {
 		p.paragraph("", note)
 	}
-	for _, line := range slices.Concat(s.knownLines(), s.Lines) {
+	for _, line := range s.Lines {
 		p.line(line)
 	}
 	p.paragraph("origin: ", s.Origin)
@@ -113,7 +101,7 @@ func (s *Summary) inWidth(width int) string {
 	p.paragraph("checked: ", s.Checked)
 	p.paragraph("not checked: ", s.unchecked()...)
 	for _, problem := range s.problems() {
-		p.line(problem) // it may have a flag to copy
+		p.paragraph("", problem)
 	}
 	if s.Next != "" {
 		p.line(NextTitle + s.Next)
@@ -124,24 +112,40 @@ func (s *Summary) inWidth(width int) string {
 	return p.String()
 }
 
-// page collects lines of a width.
+// Width is the number of columns of all prose.
+const Width = 80
+
+// word matches a key of TOML with its value, a flag with the word after it, or any other word.
+var word = regexp.MustCompile(`\S+ = ("[^"\n]*"|\[[^]\n]*]|{.*?})?\S*|\(?--?[a-z][\w-]*[ =]('[^'\n]*'|[^\s-])\S*|\S+`)
+
+// Words splits a text where a line may end. That is not inside a setting or a flag, which a user may copy.
+func Words(text string) []string { return word.FindAllString(text, -1) }
+
+// Wrapped returns a paragraph. Its further lines have two more blanks than indent.
+func Wrapped(indent, text string) string {
+	p := &page{indent: indent}
+	p.paragraph(indent, text)
+	return p.String()
+}
+
+// page collects lines.
 type page struct {
 	strings.Builder
-	width int
+	indent string
 }
 
 func (p *page) line(text string) { p.WriteString(text + "\n") }
 
 // paragraph writes items with semicolons between them. It breaks only an item that is longer than a line.
 func (p *page) paragraph(title string, items ...string) {
-	const indent = "  "
+	indent := p.indent + "  "
 	var pieces []string
 	for i, item := range items {
 		if i < len(items)-1 {
 			item += ";"
 		}
-		if i == 0 || utf8.RuneCountInString(indent+item) > p.width {
-			pieces = append(pieces, strings.Fields(item)...)
+		if i == 0 || utf8.RuneCountInString(indent+item) > Width {
+			pieces = append(pieces, Words(item)...)
 		} else {
 			pieces = append(pieces, item)
 		}
@@ -151,7 +155,7 @@ func (p *page) paragraph(title string, items ...string) {
 	}
 	line := title + pieces[0]
 	for _, piece := range pieces[1:] {
-		if utf8.RuneCountInString(line+" "+piece) > p.width {
+		if utf8.RuneCountInString(line+" "+piece) > Width {
 			p.line(line)
 			line = indent + piece
 		} else {

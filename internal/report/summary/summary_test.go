@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -31,13 +32,14 @@ next: simrun explain a.seed
 	}
 }
 
-func TestAPassFitsInTenLinesAndNamesEachGap(t *testing.T) {
+func TestAPassHasOneWidthAndNamesEachGap(t *testing.T) {
 	counts := evidence.Counts{Runs: 20, ManyServers: 20, WithFaults: 20, Formed: 20, Struck: 20}
 	counts.Faults.Add("full-disk", 0)
 	counts.Answered.Add("get", 1)
+	long := strings.Repeat("word ", 30)
 	s := Summary{
 		Subject: "the servers", Evidence: evidence.Judge(&counts), SelfCheck: &evidence.Control{Result: evidence.Noticed},
-		Notes: []string{"known, not counted: a", "warning: b"}, Next: "simrun", Verdict: "20 runs: all pass\n", Passed: true,
+		Known: []Known{{Name: long}}, Warnings: []string{"warning: b " + long}, Next: "simrun", Verdict: "20 runs: all pass\n", Passed: true,
 	}
 	want := []string{"(--race)", "(set progress", "(set leads)", "(set inspect)", "full-disk", "warning: b"}
 	s.Exemptions.Add(checker.ExemptOnlyAfterFaults)
@@ -47,13 +49,39 @@ func TestAPassFitsInTenLinesAndNamesEachGap(t *testing.T) {
 	}
 	text := s.String()
 	for _, part := range want {
-		if strings.Count(text, "\n") > passLines || !strings.Contains(strings.Join(strings.Fields(text), " "), part) {
-			t.Fatalf("want %q in ten lines:\n%s", part, text)
+		if regexp.MustCompile(`.{81}`).MatchString(text) || !strings.Contains(strings.Join(strings.Fields(text), " "), part) {
+			t.Fatalf("want %q in 80 columns:\n%s", part, text)
 		}
 	}
 	s.Evidence.Counts.WithRace = 20
 	if strings.Contains(s.String(), "--race") {
 		t.Errorf("the race detector was on:\n%s", &s)
+	}
+}
+
+func TestNoLineEndsInsideAFlagOrASetting(t *testing.T) {
+	for _, whole := range []string{`with = "ES/a: b c"`, `except = ["rot", "wipe"]`, "bulk_writes = 0", "--set a=1", "-skip 'A|B c'", "(--hang 5m)"} {
+		for n := range Width {
+			if text := Wrapped("  ", strings.Repeat("x", n)+" use "+whole+" then"); !strings.Contains(text, whole) {
+				t.Fatalf("%s is broken:\n%s", whole, text)
+			}
+		}
+	}
+}
+
+func TestOnlyVerboseHasAllFigures(t *testing.T) {
+	counts := evidence.Counts{Runs: 2, WithFaults: 2, Snapshots: evidence.Snapshots{BulkWrites: 5, Frequent: 1}}
+	counts.DiskCalls.Add("sync", 1)
+	for _, verbose := range []bool{false, true} {
+		s := Summary{Evidence: evidence.Judge(&counts), Facts: []string{"last new finding"}, Verbose: verbose}
+		got := strings.Join(s.tested(), "; ")
+		for part, want := range map[string]bool{
+			"got a response": true, "library changed": true, "crash points": verbose, "bulk writes": verbose, "last new": verbose,
+		} {
+			if strings.Contains(got, part) != want {
+				t.Errorf("verbose %v: %q in %s", verbose, part, got)
+			}
+		}
 	}
 }
 
@@ -73,7 +101,7 @@ func TestEachExemptionShows(t *testing.T) {
 func TestAPassOfABinaryClaimsLess(t *testing.T) {
 	counts := evidence.Counts{Runs: 1, WithC: 1, WithBinary: 1, Unreached: []evidence.Unreached{{Function: "save"}}}
 	counts.DiskCalls.Add("sync", 1)
-	s := Summary{Evidence: evidence.Judge(&counts)}
+	s := Summary{Evidence: evidence.Judge(&counts), Verbose: true}
 	got := strings.Join(slices.Concat(s.tested(), s.unchecked()), "; ")
 	for part, want := range map[string]bool{
 		"data races": true, "atomics": true, "gives_up": true, "--race": false, "--cover": false, "covered: 1 of": false,

@@ -13,20 +13,23 @@ func (s *Summary) tested() (items []string) {
 		items = append(items, s.Subject)
 	}
 	if v := s.Evidence; v != nil && v.Counts.Runs > 0 {
-		items = append(items, ofServers(&v.Counts)...)
+		items = append(items, s.ofServers(&v.Counts)...)
 	} else if v != nil {
 		items = append(items, evidence.Counted(v.Counts.Tests.Sum(), "completed test")+", over all seeds")
 	}
 	if s.Evidence != nil && s.Evidence.Counts.WithRace > 0 {
 		items = append(items, evidence.Counted(s.Evidence.Counts.WithRace, "run")+" with the race detector")
 	}
-	if s.SelfCheck != nil && s.SelfCheck.Result == evidence.Noticed {
+	if s.SelfCheck != nil && s.SelfCheck.Result == evidence.Noticed && (s.Verbose || !s.Failed) {
 		items = append(items, "self-check passed: deliberate data loss was detected")
 	}
-	return append(items, s.Facts...)
+	if s.Verbose {
+		items = append(items, s.Facts...)
+	}
+	return items
 }
 
-func ofServers(c *evidence.Counts) (items []string) {
+func (s *Summary) ofServers(c *evidence.Counts) (items []string) {
 	addIf := func(applies bool, text string) {
 		if applies {
 			items = append(items, text)
@@ -35,6 +38,10 @@ func ofServers(c *evidence.Counts) (items []string) {
 	hasFaults := c.WithFaults+c.Disturbed > 0
 	addIf(hasFaults, fmt.Sprintf("injected %s of faults in %s", evidence.Counted(c.Faults.Occurred(), "kind"), evidence.Counted(c.Struck, "run")))
 	addIf(true, fmt.Sprintf("%d of %s got a response", c.Answered.Sum(), evidence.Counted(c.Asked.Sum(), "operation")))
+	if !s.Verbose {
+		changed := evidence.Snapshots{Frequent: c.Snapshots.Frequent} // those runs have not tested the library as it ships
+		return append(items, changed.Items()...)
+	}
 	addIf(hasFaults, evidence.Counted(c.ReadBack, "write")+" read back after a fault")
 	points := fmt.Sprint("crash points covered: ", c.DiskCalls.Occurred())
 	if c.WithBinary == 0 { // the points of interpreted code merge, so their number is unknown

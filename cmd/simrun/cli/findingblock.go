@@ -1,0 +1,151 @@
+package cli
+
+// This file writes the lines below the name of a finding in a summary.
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/report/summary"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// isBrief reports whether a campaign only announces its findings, and describes them in its summary.
+func (a *app) isBrief() bool {
+	return a.format == formatText && !a.verbose && !a.quiet && (a.subject.Reporter == nil || a.subject.Reporter.IsBrief())
+}
+
+// onlyAnnounce replaces the texts that a campaign prints while it runs.
+func (a *app) onlyAnnounce(f *campaignFlags, show *progress) {
+	f.config.Shrunk, f.config.Unshrunk = nil, nil
+	if a.subject.Reporter != nil {
+		return
+	}
+	f.config.Confirmed = nil
+	f.config.Found = func(k campaign.Kept) {
+		name := a.paint(red, k.Identity) + f.night.label(k.Identity)
+		show.find(fmt.Sprintf("found in %s seed %s: %s\n", k.Scenario, scenarios.FormatSeed(k.Seed), name))
+	}
+}
+
+func (a *app) findingDetails(s *campaign.Summary, e entry, f *campaignFlags) string {
+	w := new(strings.Builder)
+	v, hasResult := e.Result.Primary()
+	isTest, isBrief := e.Diagnosis.Class != 0, a.isBrief()
+	if isTest {
+		e.writeFailure(w, isBrief)
+	} else if isBrief && hasResult {
+		writeCauseAndSymptom(w, v)
+	}
+	if !isTest && len(s.Scenarios) > 1 {
+		for _, place := range a.places(s, e.Identity, f.set) {
+			writeItem(w, "", place.words())
+		}
+	}
+	if also := countedFindings(s.Besides(e.Identity)); len(also) > 0 && a.subject.Reporter == nil { // there they are findings
+		writeItem(w, "", alsoWords(also, isBrief))
+	}
+	if e.Unconfirmed && e.File != "" {
+		if !isBrief {
+			writeCommands(w, "  ", []campaign.Command{a.workLeft(e.Kept)})
+		}
+		writeUntriedAdditions(w, e.Result)
+	}
+	if page := f.written[e.File]; page != "" {
+		wrapWords(w, "  ", "    ", []string{"page:", page})
+	}
+	if !isBrief || v.MissingSync.Identity == "" { // all runs of a missing sync have the same bug
+		writeFurther(w, furtherCases(s, e.Finding))
+	}
+	if isBrief {
+		a.writeCase(w, s, e.Kept, f)
+	}
+	return w.String()
+}
+
+// writeItem writes nothing for an empty text.
+func writeItem(w io.Writer, title, text string) {
+	if text != "" {
+		fmt.Fprint(w, summary.Wrapped("  ", title+sim.Printable(strings.TrimSpace(text))))
+	}
+}
+
+func writeCauseAndSymptom(w io.Writer, v checker.Violation) {
+	m := v.MissingSync
+	if m.Identity != "" {
+		place := cmp.Or(m.Function, "the server")
+		if m.Line > 0 {
+			place += fmt.Sprintf(" (%s:%d)", m.File, m.Line)
+		}
+		writeItem(w, "cause: ", fmt.Sprintf("%s does not sync the %s after the %s of %s", place, m.Needs, m.Call, m.Path))
+	}
+	title, text := "seen: ", v.WithoutRemark().Detail
+	switch {
+	case v.Harm.Deadlock: // its text begins with the lines that hold and wait
+		title = "cause: "
+	case m.Identity != "" && !m.InTrial && v.Parts.Headline != "":
+		text = v.Parts.Headline + v.Parts.Advice
+	case v.Rule == "not-linearizable" && !m.InTrial && v.Parts.Advice == "" && v.Parts.Headline != "":
+		text = "a response that fits no order of the clients' operations"
+	case v.Parts.Operations != "":
+		text = strings.Replace(text, v.Parts.Operations, operationNames(v), 1)
+	case v.Node != 0:
+		title = "seen on " + stage.NameOf(sim.ProcID(v.Node)) + ": "
+	}
+	writeItem(w, title, text)
+	writeLimitations(w, v)
+	writeItem(w, "", v.Parts.OnCase)
+}
+
+func writeLimitations(w io.Writer, v checker.Violation) {
+	for line := range strings.Lines(v.Limitations) {
+		writeItem(w, "note: ", line)
+	}
+}
+
+// writeCase says what limits the seed file of a finding, and gives the command for it.
+func (a *app) writeCase(w io.Writer, s *campaign.Summary, k campaign.Kept, f *campaignFlags) {
+	if k.Before != "" && a.subject.Reporter == nil {
+		writeItem(w, "", knownBefore(k.Before))
+	}
+	for _, other := range s.Kept { // a finding can have several runs with a file
+		if other.Identity == k.Identity && a.subject.Reporter == nil { // a reporter tells of problems at once
+			writeProblems(w, other.Problem)
+		}
+	}
+	switch {
+	case k.Unkept != nil:
+		writeItem(w, "no smaller case: ", k.Unkept.Error())
+	case k.Shrunk != nil:
+		writeItem(w, "the small case is ", a.storedCase(k))
+		writeItem(w, "", campaign.RefutedSentence(k.Shrunk))
+		if !k.Shrunk.Whole {
+			writeItem(w, "", "not fully shrunk: the command shrink goes on with this file")
+		}
+	case k.CutShort:
+		writeItem(w, "no smaller case found ", f.searchLimit(k))
+	}
+	if a.subject.Reporter != nil {
+		fmt.Fprint(w, a.subject.Reporter.Details(k))
+	}
+	if c := a.nextForFinding(k, f); c.Line != "" {
+		fmt.Fprintln(w, foldCommand("  "+c.What+": ", "      ", c.Line))
+	}
+}
+
+// operationNames replaces Parts.Operations, which has the numbers of steps.
+func operationNames(v checker.Violation) string {
+	var all []string
+	for _, o := range v.Against.Operations {
+		if o.Client != 0 {
+			all = append(all, fmt.Sprintf("c%d#%d", o.Client, o.Seq))
+		}
+	}
+	return " (" + list(all) + ")"
+}
