@@ -45,6 +45,8 @@ type Expect struct {
 	Program string
 	// Identity is that of the violation, see checker.Violation.Identity. Files of older programs have none.
 	Identity string
+	// Cause is the identity of its missing sync, or "".
+	Cause string
 	// Test is checker.Violation.Test. Files of older programs have none.
 	Test string
 	// Tests is checker.Violation.Tests. Files of older programs have none.
@@ -98,6 +100,9 @@ type expectFile struct {
 // findingComment begins the line of the section expect that has the identity. It is a comment, because
 // older programs refuse a file with a new key, and bisect gives files to older programs.
 const findingComment = "# finding:"
+
+// causeComment is the same for Expect.Cause.
+const causeComment = "# cause:"
 
 // These begin the lines with Expect.Test and Expect.Tests.
 const testComment, testsComment = "# failing test:", "# tests:"
@@ -188,6 +193,9 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 		}
 		if f.Expect.Identity != "" {
 			expect = fmt.Appendf(expect, "%s %s\n", findingComment, sim.Printable(f.Expect.Identity))
+		}
+		if f.Expect.Cause != "" {
+			expect = fmt.Appendf(expect, "%s %s\n", causeComment, sim.Printable(f.Expect.Cause))
 		}
 		expect = failing.appendTo(expect, "\n")
 		expect = appendTests(expect, f.Expect.Tests)
@@ -442,6 +450,9 @@ func (p *fileParser) parseExpect() (e Expect, err error) {
 			e.Architecture = sim.Printable(strings.TrimSpace(name))
 		}
 		// After a person has changed the signature, the comment is out of date.
+		if cause, ok := strings.CutPrefix(strings.TrimSpace(line), causeComment); ok && strings.HasPrefix(cause, " DUR/") {
+			e.Cause = strings.TrimSpace(cause)
+		}
 		identity, ok := strings.CutPrefix(strings.TrimSpace(line), findingComment)
 		if identity = strings.TrimSpace(identity); ok && e.Signature != "" && (identity == e.Signature || strings.HasPrefix(identity, e.Signature+": ")) {
 			e.Identity = identity

@@ -42,24 +42,19 @@ func (m *memory) formerNames(c *contents) map[string]formerName {
 		all.Add(&Tally{Former: p.Tally.Former, Formers: p.Tally.Formers, Before: p.Tally.Before})
 	}
 	former := map[string]formerName{}
-	for identity := range joinedKeys(all.Former, all.Before) {
+	for _, identity := range slices.AppendSeq(slices.Collect(maps.Keys(all.Former)), maps.Keys(all.Before)) {
 		name, version := all.FormerOf(identity, func(name string, version int) bool { return m.pastOf(formerName{name, version}) != nil })
 		former[identity] = formerName{name, version}
 	}
 	return former
 }
 
-func joinedKeys(a, b map[string]string) map[string]string {
-	both := map[string]string{}
-	maps.Copy(both, a)
-	maps.Copy(both, b)
-	return both
-}
-
 // FormerOf returns a former identity of a finding that nights of its version have shown, or else its newest one of version 0, or "".
 func (t *Tally) FormerOf(identity string, wasShown func(name string, version int) bool) (name string, version int) {
-	if before := t.Before[identity]; wasShown(before, 1) {
-		return before, 1
+	for _, name := range t.Before[identity] {
+		if wasShown(name, 1) {
+			return name, 1
+		}
 	}
 	for _, name := range append([]string{t.Former[identity]}, t.Formers[identity]...) {
 		if wasShown(name, 0) {
@@ -100,21 +95,40 @@ func (m *memory) rename(c *contents, seen map[string][]sight, former map[string]
 		m.tracks[identity].renamed = false
 	}
 	for identity, sights := range seen {
-		t := m.pastOf(former[identity])
-		if t == nil || seen[t.Identity] != nil {
-			continue
-		}
-		if !t.renamed {
-			t.upgraded = map[string]bool{}
-			for _, p := range c.plans {
-				t.upgraded[p.Build.programs()] = true
+		all := []formerName{former[identity]}
+		for _, p := range c.plans {
+			for _, symptom := range p.Tally.Before[identity] {
+				all = append(all, formerName{identity: symptom, version: 1})
 			}
 		}
-		t.renamed = true
-		for _, s := range sights {
-			t.blame(s.build) // so it is not fixed
+		for _, name := range all {
+			if t := m.pastOf(name); t != nil && seen[t.Identity] == nil {
+				t.handOver(c, sights, m.tracks[identity])
+			}
 		}
 	}
+}
+
+// handOver ends the track of a former identity. The symptoms of one cause all go to one heir, which gets their earliest night.
+func (t *track) handOver(c *contents, sights []sight, heir *track) {
+	if !t.renamed {
+		t.upgraded = map[string]bool{}
+		for _, p := range c.plans {
+			t.upgraded[p.Build.programs()] = true
+		}
+		if first := t.firstNight(); first < heir.firstNight() {
+			copy(heir.Nights[first:heir.firstNight()], t.Nights[first:])
+			heir.First = t.First
+		}
+	}
+	t.renamed = true
+	for _, s := range sights {
+		t.blame(s.build) // so it is not fixed
+	}
+}
+
+func (t *track) firstNight() int {
+	return max(0, slices.IndexFunc(t.Nights, func(n FindingNight) bool { return n.State != "" }))
 }
 
 // noteEarlier takes the findings that earlier nights had under other names. Those names are not fixed while the new one shows.

@@ -7,8 +7,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-
-	"raftsim/internal/check/names"
 )
 
 // Growth is a clear rise in the rate of a known finding.
@@ -73,7 +71,7 @@ type ratedRuns struct {
 // compareRates takes a night. A rate that has grown does not join the earlier ones, so each later night reports it again.
 func (t *track) compareRates(c *contents, earlier map[setting][]*planFiles) {
 	t.Growth = nil
-	if t.Entry == nil || names.HasCause(t.Identity) {
+	if t.Entry == nil || t.Entry.Callers != "" { // an entry with callers covers one bug
 		return
 	}
 	for _, p := range c.plans {

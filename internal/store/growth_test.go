@@ -43,7 +43,7 @@ func TestAKnownFindingThatGrowsIsNews(t *testing.T) {
 		"other options":            {symptom, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Plan.Set = []string{"a=b"} }}}, false},
 		"more faults":              {symptom, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Plan.Scopes = map[string]Scope{"calm": {"fault kill": 1}} }}}, false},
 		"the fix of a known crash": {symptom, []night{{4, cut(55)}, {hits: 50}}, false},
-		"a finding with a cause":   {cause, []night{{hits: 4}, {hits: 56}}, false},
+		"a finding with a cause":   {cause, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Plan.Known[0].Callers = "5c1f0e" }}}, false},
 	} {
 		s := newStore(t)
 		for i, n := range c.nights {

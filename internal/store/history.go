@@ -132,6 +132,8 @@ type Finding struct {
 	Further []FurtherCase
 	Replays []Replay // of its cases in the last night, and of other cases that showed it
 
+	Callers string // of a missing sync, in all nights
+
 	// Growth is set if the finding is known, and has become clearly more frequent in the last night. It then counts.
 	Growth *Growth
 

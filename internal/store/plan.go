@@ -80,6 +80,7 @@ type Entry struct {
 	Exact    bool     `json:"exact,omitempty"`
 	Version  int      `json:"version,omitempty"`
 	Rate     Fraction `json:"rate,omitzero"` // that the user has accepted
+	Callers  string   `json:"callers,omitempty"`
 	Scenario string   `json:"scenario,omitempty"`
 	Detail   string   `json:"detail,omitempty"`
 	With     string   `json:"with,omitempty"`

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/names"
 )
 
 // confidence is -ln(0.01). A finding with the rate p stays away from confidence/p runs with a
@@ -253,6 +254,9 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	combine(&t.runs, t.since, plus) // they were not clean: the bug was still there
 	clear(t.since)
 	t.clean, t.proving, t.Lacking, t.Changed = map[batch]uint64{}, map[batch]uint64{}, nil, nil
+	for _, p := range c.plans {
+		t.Callers = names.JoinCallers(t.Callers, p.Tally.Callers[t.Identity])
+	}
 	t.noteChecks(c, sights)
 	t.noteScopes(sights)
 	t.noteWork(sights)

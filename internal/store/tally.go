@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/names"
 )
 
 // Tally has the sums of runs. [Tally.Add] is commutative and associative, so the tallies of shards
@@ -26,7 +27,8 @@ type Tally struct {
 	Former   map[string]string   `json:"former,omitempty"`  // by identity: its name in version 0 of the names
 	Formers  map[string][]string `json:"formers,omitempty"` // by identity: all such names, sorted, if it has had several
 	Earlier  map[string][]string `json:"earlier,omitempty"` // by identity: its names in version 1, sorted
-	Before   map[string]string   `json:"before,omitempty"`  // by identity: the last of those
+	Before   map[string][]string `json:"before,omitempty"`  // by identity: those of its last release, sorted
+	Callers  map[string]string   `json:"callers,omitempty"` // by identity: those of a missing sync
 	Naming   int                 `json:"naming,omitempty"`  // the NewestNaming of the program that has made the runs
 	// Simulator names the version of raftsim that has made the runs. Older checkpoints have none.
 	Simulator string `json:"simulator,omitempty"`
@@ -103,7 +105,8 @@ func (t *Tally) Add(other *Tally) {
 	combine(&t.Setup, other.Setup, func(a, b string) string { return max(a, b) })
 	t.Naming, t.Simulator = max(t.Naming, other.Naming), max(t.Simulator, other.Simulator)
 	combine(&t.Earlier, other.Earlier, sortedUnion)
-	combine(&t.Before, other.Before, func(a, b string) string { return max(a, b) })
+	combine(&t.Before, other.Before, sortedUnion)
+	combine(&t.Callers, other.Callers, func(a, b string) string { return names.JoinCallers(a, b) })
 	combine(&t.Formers, other.Formers, sortedUnion)
 	combine(&t.Former, other.Former, func(a, b string) string { return max(a, b) })
 	combine(&t.Peaks, other.Peaks, func(a, b uint64) uint64 { return max(a, b) })

@@ -2,7 +2,6 @@ package campaign
 
 import (
 	"slices"
-	"strconv"
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
@@ -44,13 +43,17 @@ type Hidden struct {
 
 // countHidden adds the known findings of a run to the summary. Call it after Accept.
 func (s *Summary) countHidden(run Run, res *scenarios.Result) {
+	counted := map[string]bool{} // a run counts once for a finding, also if several entries cover its symptoms
 	for _, h := range hiddenIn(s.Known, run.Scenario, res) {
 		run.Signature, run.Identity = h.violation.Signature(), names.Of(h.violation)
 		at := slices.IndexFunc(s.Hidden, func(o Hidden) bool { return o.Entry == h.entry && o.Identity == run.Identity })
 		if at < 0 {
 			at, s.Hidden = len(s.Hidden), append(s.Hidden, Hidden{Finding{Run: run}, h.entry})
 		}
-		s.Hidden[at].Count++
+		if !counted[run.Identity] {
+			s.Hidden[at].Count++
+		}
+		counted[run.Identity] = true
 	}
 }
 
@@ -73,9 +76,10 @@ type hidden struct {
 // hiddenIn returns the known findings of a run: the first known violation of each identity. Each belongs to
 // one entry: the one that names it, or else the first that covers it. Call it after Accept.
 func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hidden) {
-	seen := make(map[string]bool)
+	seen := make(map[[2]string]bool) // by cause and symptom, which an older entry names
 	for _, v := range res.Known {
-		if seen[names.Of(v)] {
+		key := [...]string{names.Of(v), v.Identity()}
+		if seen[key] {
 			continue
 		}
 		covers := func(u KnownUse) bool { return !u.Expired && u.covers(scenario, v, res.Known) }
@@ -86,8 +90,8 @@ func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hi
 		if at < 0 {
 			at = slices.IndexFunc(uses, covers)
 		}
-		if at >= 0 {
-			seen[names.Of(v)] = true
+		seen[key] = at >= 0
+		if at >= 0 && !slices.ContainsFunc(all, func(h hidden) bool { return h.entry == at && names.Of(h.violation) == names.Of(v) }) {
 			all = append(all, hidden{v, at})
 		}
 	}
@@ -96,10 +100,4 @@ func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hi
 
 // KnownLines returns the entry of a file of known violations that names a finding. The user has to
 // complete its reason.
-func KnownLines(identity string) []string {
-	version := "version = " + strconv.Itoa(names.Version)
-	if !names.HasCause(identity) {
-		version += "  # names only a symptom, so it can hide a rare new bug"
-	}
-	return []string{"[[known]]", "finding = " + strconv.Quote(names.Listed(identity)), `reason = "..."`, version}
-}
+func KnownLines(identity string) []string { return names.EntryLines(identity) }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"maps"
+	"math"
 	"os"
 	"reflect"
 	"slices"
@@ -63,6 +64,7 @@ type KnownEntry struct {
 	Exact   bool      // Finding does not cover the findings that had this identity in the first releases
 	Version int       // of the name in Finding, which then covers no other finding; 0 for an entry of an earlier release
 	Rate    sim.Ratio // of runs in which a store accepts the finding; zero: as many as with earlier builds
+	Callers string    // of a missing sync, sorted; "": any
 }
 
 // KnownUse counts how often an entry matched in a campaign.
@@ -287,14 +289,19 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 		case "version":
 			version, _ := value.(int64)
 			if version < names.FirstInEntries || version > names.Version {
-				return e, key, fmt.Errorf("version = %v: must be %d, as the campaign prints it; a higher one needs a newer simrun", value, names.Version)
+				return e, key, fmt.Errorf("version = %v: must be the whole number %d without quotes, as the campaign prints it; a higher one needs a newer simrun", value, names.Version)
 			}
 			e.Version = int(version)
+		case "callers":
+			e.Callers = names.JoinCallers(strings.ReplaceAll(text, ",", " "))
+			if e.Callers == "" || strings.Trim(e.Callers, " 0123456789abcdef") != "" {
+				return e, key, errors.New(`callers: must be one text with the checksums that the campaign prints, like "5c1f0e 77b0c1"`)
+			}
 		case "rate":
 			hits, runs, _ := strings.Cut(strings.ReplaceAll(text, " ", ""), "/")
 			e.Rate.Num, _ = strconv.ParseUint(hits, 10, 64) // 0 is refused
 			e.Rate.Den, _ = strconv.ParseUint(runs, 10, 64)
-			if e.Rate.Num == 0 || e.Rate.Num > e.Rate.Den {
+			if e.Rate.Num == 0 || e.Rate.Num > e.Rate.Den || e.Rate.Den == math.MaxUint64 {
 				return e, key, fmt.Errorf(`rate = %v: must be failing runs and all runs in quotes, like "56/60"`, value)
 			}
 		case "expires":
@@ -308,7 +315,7 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 			}
 			e.Expires = time.Date(day.Year(), day.Month(), day.Day()+1, 0, 0, 0, 0, time.UTC)
 		default:
-			return e, key, fmt.Errorf("unknown key %q%s: an entry has finding or rule, reason, and maybe version, rate, exact, scenario, detail, with and expires", key, didYouMean(name))
+			return e, key, fmt.Errorf("unknown key %q%s: an entry has finding or rule, reason, and maybe version, callers, rate, exact, scenario, detail, with and expires", key, didYouMean(name))
 		}
 	}
 	if e.Finding != "" {
@@ -323,6 +330,9 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 	}
 	if e.Exact && e.Finding == "" {
 		return e, written["exact"], errors.New("exact needs the key finding in place of rule")
+	}
+	if e.Callers != "" && !names.IsMissingSync(e.Finding) {
+		return e, written["callers"], errors.New("callers is only for a finding of " + names.RuleMissingSync)
 	}
 	if e.Version > 0 && e.Finding == "" {
 		return e, written["version"], errors.New("version needs the key finding in place of rule")
@@ -387,7 +397,7 @@ func (e *KnownEntry) nameFinding(cat *scenarios.Catalogue) error {
 
 // didYouMean suggests the key that was probably meant by a misspelt one.
 func didYouMean(key string) string {
-	if near := sim.Nearest(key, []string{"rule", "scenario", "reason", "expires", "detail", "with", "finding", "exact", "version", "rate"}); near != "" {
+	if near := sim.Nearest(key, []string{"rule", "scenario", "reason", "expires", "detail", "with", "finding", "exact", "version", "rate", "callers"}); near != "" {
 		return fmt.Sprintf(" (did you mean %q?)", near)
 	}
 	return ""
@@ -424,7 +434,7 @@ func (e *KnownEntry) Matches(scenario string, v checker.Violation) bool {
 }
 
 func (e *KnownEntry) named() names.Entry {
-	return names.Entry{Rule: e.Rule, Finding: e.Finding, Exact: e.Exact, Version: e.Version}
+	return names.Entry{Rule: e.Rule, Finding: e.Finding, Exact: e.Exact, Version: e.Version, Callers: e.Callers}
 }
 
 // follows reports whether one of these known violations allows the entry to apply. See With.

@@ -58,6 +58,13 @@ func (r *Replayed) Recheck(ctx context.Context, f *scenarios.SeedFile, c shrink.
 // RecheckFile is [shrink.Recheck] for a seed file. An older file has only a hash of its cluster.toml in place of its promises.
 // If that hash has changed, each key counts as weaker that could demand more. With the same programs, any key does.
 func RecheckFile(ctx context.Context, c shrink.Config, f *scenarios.SeedFile) (*shrink.Comparison, error) {
+	if accept := c.Known; accept != nil && f.Expect.Cause != "" {
+		c.Known = func(res *scenarios.Result) {
+			if !has(res, f.Expect.Cause) { // another symptom of it is no fix, even if it is known
+				accept(res)
+			}
+		}
+	}
 	now, err := shrink.Recheck(ctx, c, f.Expect.Similar)
 	if now == nil || !now.HasUnknownPromises() {
 		return now, err

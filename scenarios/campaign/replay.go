@@ -202,6 +202,8 @@ func (r *Replayed) MoveTo(res *scenarios.Result) {
 
 func outcome(want scenarios.Expect, res *scenarios.Result, missed int) Outcome {
 	switch {
+	case want.Cause != "" && has(res, want.Cause): // perhaps with another symptom
+		return Reproduced
 	case res.Verdict == scenarios.Violation && broke(res, want.Signature):
 		if !has(res, want.Identity) {
 			return Another

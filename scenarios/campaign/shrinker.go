@@ -121,9 +121,13 @@ func (s *shrinker) withCause(cat *scenarios.Catalogue, k Kept, found []*shrink.R
 	if !names.IsMissingSync(k.Identity) {
 		return found
 	}
+	sameCause := names.Entry{Finding: k.Identity}
+	if v, _ := k.Result.Primary(); k.stored == nil { // a stored case can be from another run
+		sameCause.Callers = v.MissingSync.Callers
+	}
 	for tries := 0; tries < mostTries && len(found) > 0; tries++ {
 		last := found[len(found)-1]
-		if res, err := Record(cat, last.Case, s.config.Hang); err == nil && has(res, k.Identity) {
+		if res, err := Record(cat, last.Case, s.config.Hang); err == nil && slices.ContainsFunc(res.Violations, sameCause.Covers) {
 			return found
 		}
 		found = slices.DeleteFunc(found, func(r *shrink.Result) bool { return r.Case == last.Case })

@@ -138,6 +138,12 @@ func (s *similar) run(worker int, r *similarRun) {
 	s.followStart(worker, r)
 	c := s.config
 	res, err := s.runners[worker].Run(r.made, scenarios.RunOptions{Until: cmp.Or(c.Identity, c.Signature), NoDigest: true, Stop: stopper{s.ctx}})
+	isWanted := func(v checker.Violation) bool {
+		return c.Identity == "" && v.Signature() == c.Signature || names.Has(v, c.Identity)
+	}
+	if err == nil && c.needsCauses(res) && !slices.ContainsFunc(res.Violations, isWanted) {
+		res, err = s.runners[worker].Run(r.made, scenarios.RunOptions{NoRemarks: true, Stop: stopper{s.ctx}})
+	}
 	if r.err = err; err != nil {
 		return
 	}
@@ -151,11 +157,14 @@ func (s *similar) run(worker int, r *similarRun) {
 	if v, fails := counting.Primary(); fails {
 		r.other = &v
 	}
-	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool {
-		return c.Identity == "" && v.Signature() == c.Signature || names.Has(v, c.Identity)
-	}); at >= 0 {
+	if at := slices.IndexFunc(res.Violations, isWanted); at >= 0 {
 		r.shown = &res.Violations[at]
 	}
+}
+
+// needsCauses reports whether only the search for missing syncs can tell if the violations of a run are known.
+func (c *Config) needsCauses(res *scenarios.Result) bool {
+	return c.Known != nil && res.Counts.PowerLosses > 0 && len(res.Violations) > 0
 }
 
 // found returns the case of a run with a violation, without the seeds and delays that the run has not used.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/names"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
@@ -33,23 +34,30 @@ func hiddenNotes(u campaign.KnownUse, hidden []campaign.Finding) []string {
 }
 
 // exactEntries returns the entries that replace a broad one, or nil.
-func exactEntries(u campaign.KnownUse, hidden []campaign.Finding) (all []string) {
+func exactEntries(s *campaign.Summary, entry int) (all []string) {
+	u, hidden := s.Known[entry], s.HiddenBy(entry)
 	if !isBroad(u, hidden) {
 		return nil
 	}
 	for _, f := range hidden {
-		all = append(all, strings.Join(campaign.KnownLines(f.Identity), "\n"))
+		all = append(all, strings.Join(names.EntryLines(f.Identity, callersOf(s, f.Identity)...), "\n"))
 	}
 	return all
 }
 
 // writeExactEntries prints the entries that replace the broad ones of a file.
 func writeExactEntries(w io.Writer, s *campaign.Summary) {
+	var printed []string
 	for i, u := range s.Known {
-		entries := exactEntries(u, s.HiddenBy(i))
+		entries := exactEntries(s, i)
 		if len(entries) == 0 || u.Reason == "" { // --ignore has no reason
 			continue
 		}
+		if !slices.ContainsFunc(entries, func(e string) bool { return !slices.Contains(printed, e) }) {
+			fmt.Fprintf(w, "%s is broad too, and the entries above replace it.\n", u.Place)
+			continue
+		}
+		printed = append(printed, entries...)
 		writeOlderName(w, u, s.HiddenBy(i))
 		fmt.Fprintf(w, "%s is broad, and can hide new bugs. These entries replace it:\n", u.Place)
 		shown := entries[:min(len(entries), campaign.MaxFindingsOfARule)]
@@ -74,4 +82,17 @@ func writeOlderName(w io.Writer, u campaign.KnownUse, hidden []campaign.Finding)
 	var line briefLine
 	line.name(u.Place+" also covers, through an older name", others)
 	wrap(w, "", "  ", line[0]+".")
+}
+
+// callersOf returns those of a missing sync, in the runs and in the entries for it.
+func callersOf(s *campaign.Summary, identity string) (all []string) {
+	for i := range s.Totals {
+		all = append(all, s.Totals[i].Evidence.CallersOf(identity)...)
+	}
+	for _, u := range s.Known {
+		if u.Finding == identity {
+			all = append(all, u.Callers)
+		}
+	}
+	return all
 }

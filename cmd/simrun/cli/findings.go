@@ -219,12 +219,17 @@ func alsoWords(also []CountedFinding) string {
 }
 
 // writeKnownLines prints the entries that make findings known.
-func writeKnownLines(w io.Writer, findings []campaign.Finding, said *testMessages) {
+func writeKnownLines(w io.Writer, s *campaign.Summary, night *storedCampaign, said *testMessages) {
+	findings := slices.Concat(s.Findings, night.onlyStored(s))
 	if len(findings) > 0 {
 		fmt.Fprintln(w, "To list a finding as known, add its lines to the file of --known:")
 	}
 	for _, f := range findings {
-		fmt.Fprintf(w, "  %s\n", strings.Join(said.knownLines(f.Identity), "\n  "))
+		callers := callersOf(s, f.Identity)
+		if night != nil {
+			callers = append(callers, night.Callers(f.Identity))
+		}
+		fmt.Fprintf(w, "  %s\n", strings.Join(said.knownLines(f.Identity, callers...), "\n  "))
 	}
 }
 

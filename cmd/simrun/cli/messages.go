@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -66,9 +67,9 @@ func addMessages(all map[string]*messages, violations []checker.Violation) map[s
 	return all
 }
 
-// knownLines is campaign.KnownLines. If all runs of a finding have had the same messages, each gets an entry with a detail.
-func (t *testMessages) knownLines(identity string) (lines []string) {
-	plain, m := campaign.KnownLines(identity), t.counting[identity]
+// knownLines is names.EntryLines. If all runs of a finding have had the same messages, each gets an entry with a detail.
+func (t *testMessages) knownLines(identity string, callers ...string) (lines []string) {
+	plain, m := names.EntryLines(identity, callers...), t.counting[identity]
 	if m == nil || len(m.texts) > mostDetails {
 		return plain
 	}

@@ -51,7 +51,7 @@ func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 		findingNotes("no seed file, because there are too many messages:", unlisted(s)), timingNotes(s), knownNotes(s), a.messages.hiddenNotes(s),
 		f.night.hiddenNotes(s), f.night.replayNotes()))
 	if f.known != "" {
-		writeKnownLines(&notes, slices.Concat(s.Findings, f.night.onlyStored(s)), &a.messages)
+		writeKnownLines(&notes, s, f.night, &a.messages)
 		writeExactEntries(&notes, s)
 	}
 	if a.quiet {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
@@ -193,14 +194,14 @@ func knownInReplay(r *campaign.Replayed) []string {
 	if r.Similar != nil {
 		known = slices.Concat(known, r.Similar.Known)
 	}
-	var names []string
+	var findings []string
 	for _, v := range known {
-		names = appendNew(names, sim.Printable(v.Identity()))
+		findings = appendNew(findings, sim.Printable(names.Of(v)))
 	}
-	if names == nil {
+	if findings == nil {
 		return nil
 	}
-	return []string{"known, not counted: " + strings.Join(names, "; ")}
+	return []string{"known, not counted: " + strings.Join(findings, "; ")}
 }
 
 // newSearch returns the command that looks for bugs of real servers or Go tests anew. A wrong fix can make a bug too rare for similar runs.

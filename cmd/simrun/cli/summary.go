@@ -40,7 +40,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	}
 	w := bufio.NewWriter(a.out)
 	if f.known != "" {
-		writeKnownLines(w, slices.Concat(s.Findings, f.night.onlyStored(s)), &a.messages)
+		writeKnownLines(w, s, f.night, &a.messages)
 		writeExactEntries(w, s)
 	}
 	sum := a.summaryOf(s, f)
@@ -355,7 +355,7 @@ func (a *app) campaignReport(s *campaign.Summary, silent silentFaults, f *campai
 	for i, u := range s.Known {
 		c.Known = append(c.Known, KnownReport{
 			Rule: u.Rule, Scenario: u.Scenario, Detail: u.Detail, With: u.With, Reason: u.Reason, Place: u.Place, Runs: u.Runs, Tried: u.Tried, Expired: u.Expired,
-			Finding: u.Finding, Broad: isBroad(u, s.HiddenBy(i)), ReplaceWith: strings.Join(exactEntries(u, s.HiddenBy(i)), "\n"),
+			Finding: u.Finding, Broad: isBroad(u, s.HiddenBy(i)), ReplaceWith: strings.Join(exactEntries(s, i), "\n"),
 		})
 		for _, f := range countedFindings(s.HiddenBy(i)) {
 			c.Hidden = append(c.Hidden, HiddenReport{f, u.Place})

@@ -27,20 +27,42 @@ const (
 // HasCause reports whether a name says which code is wrong. Any other name has only a symptom, which another bug can share.
 func HasCause(name string) bool {
 	_, mark := checker.SplitIdentity(name)
-	return IsMissingSync(name) || strings.HasPrefix(mark, deadlock)
+	return IsMissingSync(name) && strings.Contains(mark, " in ") || strings.HasPrefix(mark, deadlock)
 }
+
+// LockSite is a function that has taken a lock or that waits, with its caller or "". A helper can lock for many callers.
+type LockSite struct{ Function, Caller string }
 
 // Deadlock returns the mark of a standstill in which some functions hold locks and wait for those of each other.
-func Deadlock(functions []string) string {
-	return deadlock + strings.Join(slices.Compact(slices.Sorted(slices.Values(functions))), " and ")
+func Deadlock(sites []LockSite) string {
+	var functions []string
+	for _, s := range sites {
+		functions = append(functions, s.Function)
+	}
+	return deadlock + sortedList(functions) + calledBy(sites...)
 }
 
-// HeldLock returns the mark of a standstill in which the holder of a lock waits for something else. waits is "" if it has ended.
-func HeldLock(holder, waits string) string {
-	if waits == "" {
-		return heldLock + holder + ", which has ended"
+// HeldLock returns the mark of a standstill in which the holder of a lock waits for something else. waits is zero if it has ended.
+func HeldLock(holder, waits LockSite) string {
+	if waits.Function == "" {
+		return heldLock + holder.Function + ", which has ended" + calledBy(holder)
 	}
-	return heldLock + holder + ", which waits in " + waits
+	return heldLock + holder.Function + ", which waits in " + waits.Function + calledBy(holder, waits)
+}
+
+// calledBy names the callers that are not among the functions.
+func calledBy(sites ...LockSite) string {
+	var callers []string
+	for _, s := range sites {
+		if s.Caller != "" && !slices.ContainsFunc(sites, func(other LockSite) bool { return other.Function == s.Caller }) {
+			callers = append(callers, s.Caller)
+		}
+	}
+	return prefixed(", called by ", sortedList(callers))
+}
+
+func sortedList(words []string) string {
+	return strings.Join(slices.Compact(slices.Sorted(slices.Values(words))), " and ")
 }
 
 // Frame is a call outside the standard libraries.

@@ -3,6 +3,7 @@ package names
 import (
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"raftsim/checker"
@@ -13,7 +14,8 @@ type Entry struct {
 	Rule    string // see IsAbout
 	Finding string // as Listed returns it; "" for each finding of the rule
 	Exact   bool
-	Version int // of the name; 0 for an entry of an earlier release
+	Version int    // of the name; 0 for an entry of an earlier release
+	Callers string // of a missing sync; "" for all
 }
 
 // IsNarrow reports whether an entry covers only the finding that it names.
@@ -26,7 +28,7 @@ func (e Entry) Names(v checker.Violation) bool { return e.Finding == Listed(Of(v
 func (e Entry) Covers(v checker.Violation) bool {
 	switch {
 	case e.IsNarrow():
-		return e.Finding == Listed(inVersion(v, e.Version))
+		return e.Finding == Listed(inVersion(v, e.Version)) && (e.Callers == "" || JoinCallers(e.Callers, v.MissingSync.Callers) == e.Callers)
 	case e.Rule == RuleMissingSync:
 		return v.MissingSync.Identity != ""
 	}
@@ -38,6 +40,24 @@ func (e Entry) Covers(v checker.Violation) bool {
 	}
 	isNamed := e.Finding == "" || e.Finding == Listed(v.Identity()) || !e.Exact && e.hasFirstName(v)
 	return isNamed && IsAbout(e.Rule, v.Signature())
+}
+
+// JoinCallers returns the union of lists like checker.MissingSync.Callers.
+func JoinCallers(lists ...string) string {
+	return strings.Join(slices.Compact(slices.Sorted(strings.FieldsSeq(strings.Join(lists, " ")))), " ")
+}
+
+// EntryLines returns the known entry for a finding. The user has to complete its reason.
+func EntryLines(name string, callers ...string) []string {
+	version := "version = " + strconv.Itoa(Version)
+	if !HasCause(name) {
+		version += "  # names only a symptom, so it can hide a rare new bug"
+	}
+	lines := []string{"[[known]]", "finding = " + strconv.Quote(Listed(name)), `reason = "..."`, version}
+	if all := JoinCallers(callers...); all != "" {
+		lines = append(lines, "callers = "+strconv.Quote(all)+"  # a new caller counts: it may lack its own sync")
+	}
+	return lines
 }
 
 // inVersion returns the name that a version of the names gives to a violation.

@@ -91,7 +91,8 @@ func Inherit(now, old []checker.Violation, r Release) []checker.Violation {
 		for earlier := range r {
 			Set(&v, earlier, In(from, earlier))
 		}
-		if Set(&v, r, ""); v.Identity() != from.Identity() {
+		Set(&v, r, "")
+		if v.Identity() != from.Identity() {
 			Set(&v, r, from.Identity())
 		}
 		return v

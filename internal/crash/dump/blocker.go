@@ -24,31 +24,45 @@ func (g *Goroutine) Blocker() Frame {
 	return slices.MinFunc(path[slices.Index(path, g):], byPlace).Stack.Own()
 }
 
-// LastHold follows the holders like Blocker. It returns the function in which the last one has taken its lock, and the one in
-// which it waits. That is "" if it has ended, and both are "" if the holder is unknown.
-func (g *Goroutine) LastHold() (took, waits string) {
+// LastHold follows the holders like Blocker. It returns where the last one has taken its lock, and where it waits. That is nil
+// if it has ended. Both are nil if the holder is unknown, or in a cycle.
+func (g *Goroutine) LastHold() (took, waits Stack) {
 	var path []*Goroutine
-	for g != nil && len(g.holds) > 0 && !slices.Contains(path, g) {
+	for g != nil && len(g.holds) > 0 {
+		if slices.Contains(path, g) {
+			return nil, nil
+		}
 		h := g.worstHold()
-		path, took, g = append(path, g), h.stack.Own().Name(), h.by
+		path, took, g = append(path, g), h.stack, h.by
 	}
-	if g == nil || took == "" {
-		return took, ""
+	if g == nil || took == nil {
+		return took, nil
 	}
-	return took, g.Stack.Own().Name()
+	return took, g.Stack
 }
 
-// Functions returns those in which the goroutines of a cycle wait, and have taken their locks.
-func (c Cycle) Functions() (all []string) {
+// Stacks returns those with which the goroutines of a cycle wait, and have taken their locks.
+func (c Cycle) Stacks() (all []Stack) {
 	for _, g := range c {
-		all = append(all, g.Stack.Own().Name())
+		all = append(all, g.Stack)
 		for _, h := range g.holds {
 			if slices.Contains(c, h.by) {
-				all = append(all, h.stack.Own().Name())
+				all = append(all, h.stack)
 			}
 		}
 	}
 	return all
+}
+
+// Caller names the next function after Own outside the standard library, or returns "".
+func (s Stack) Caller() string {
+	own := s.Own().Name()
+	for _, f := range s {
+		if f.isOwn() && f.Name() != own && !wrapper.MatchString(f.Function) {
+			return f.Name()
+		}
+	}
+	return ""
 }
 
 // worstHold prefers a reader that is stuck.

@@ -155,3 +155,6 @@ type SimHeader struct {
 	// While C code is in the handler of a fault, these have its signal and the registers at the fault. Otherwise the signal is 0.
 	FaultSignal, FaultPC, FaultSP, FaultBP uint64
 }
+
+// SimNullPage bounds SimHeader.FaultPC after a call through a null pointer. Such a fault sets these fields also without a handler.
+const SimNullPage = 4096

@@ -2,6 +2,7 @@ package native
 
 import (
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"strings"
 
@@ -74,6 +75,27 @@ func (s *Stack) Named() []Call {
 	})
 }
 
+// Checksum tells the stacks of one call apart, or is "" if no frame is Named. It outlasts new lines, and the depth of a recursion.
+func (s *Stack) Checksum() string {
+	calls := s.Named()
+	if len(calls) == 0 {
+		return ""
+	}
+	ps := placesOf(s.binary)
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	var keys []string
+	for _, c := range calls {
+		if c.IsInC() { // its key has an offset
+			keys = append(keys, c.Function)
+		} else {
+			keys = append(keys, ps.symbols.Key(c.Frame))
+		}
+	}
+	slices.Sort(keys)
+	return fmt.Sprintf("%06x", crc32.ChecksumIEEE(fmt.Append(nil, slices.Compact(keys)))>>8)
+}
+
 // Name returns the function with the last element of its import path.
 func (c Call) Name() string { return shortName(c.Function) }
 
@@ -99,8 +121,12 @@ func (p *Process) noteHandledFault() {
 	if signal == 0 || !p.serving || p.call.Predicted != 0 {
 		return
 	}
-	h.FaultSignal = 0                                                              // a damaged stack ends the process again
-	registers := abi.SimUnwinding{PC: h.FaultPC + 1, SP: h.FaultSP, BP: h.FaultBP} // a return address lies after its instruction
+	h.FaultSignal = 0                // a damaged stack ends the process again
+	pc, sp := h.FaultPC+1, h.FaultSP // a return address lies after its instruction
+	if h.FaultPC < abi.SimNullPage { // only the call has happened
+		pc, sp = p.peekWord(sp), sp+8
+	}
+	registers := abi.SimUnwinding{PC: pc, SP: sp, BP: h.FaultBP}
 	var text strings.Builder
 	for _, c := range (&Stack{addresses: p.unwind(registers), binary: p.binary}).Calls() {
 		fmt.Fprintf(&text, "%s(...)\n\t%s:%s\n", c.Function, c.File, c.Position())

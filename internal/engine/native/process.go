@@ -370,6 +370,7 @@ func (p *Process) Kill() {
 func (p *Process) end(e Exit) int64 {
 	if p.state != ended && e.Err == nil {
 		p.noteHandledFault()
+		p.exit = e // also if a damaged stack has just ended the process
 	}
 	if p.state != ended {
 		p.state, p.exit = ended, e

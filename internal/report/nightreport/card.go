@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/names"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -138,7 +139,7 @@ func (f *Finding) card(open bool) Card {
 		}
 	}
 	if (f.Entry == nil || f.hidden()) && len(f.Identity) <= longestLine {
-		for _, text := range campaign.KnownLines(f.Identity) {
+		for _, text := range names.EntryLines(f.Identity, f.Callers) {
 			c.KnownLines = append(c.KnownLines, sim.Printable(text))
 		}
 	}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -17,45 +18,71 @@ const longWait = time.Second
 
 // lockWait says who holds the locks for which goroutines wait in a standstill.
 type lockWait struct {
-	text       string // "" if there is no such wait
+	text       string
 	mark       string // "" if the holder is unknown
 	isDeadlock bool
 }
 
-func locksIn(stacks string) lockWait {
+// locksIn returns each deadlock, and then each other long wait, the longest first. A lock that changes hands does not stop a
+// server, so such a wait gets a mark only if it has lasted for half of the standstill.
+func locksIn(stacks string, standstill time.Duration) (waits []lockWait) {
 	all := dump.ReadGoroutines(stacks)
 	isBrief := func(g *dump.Goroutine) bool { return !g.WaitsForLock() || g.Waited < longWait }
 	for _, c := range all.Cycles() {
-		if !slices.ContainsFunc(c, isBrief) {
-			return lockWait{text: "a deadlock: " + all.Explain(c[0]), mark: names.Deadlock(c.Functions()), isDeadlock: true}
-		}
-	}
-	waiting := slices.DeleteFunc(slices.Clone(all), isBrief)
-	if len(waiting) == 0 {
-		return lockWait{}
-	}
-	longest := slices.MaxFunc(waiting, func(a, b *dump.Goroutine) int { return int(a.Waited - b.Waited) })
-	wait := lockWait{text: "a long wait for a lock: " + all.Explain(longest)}
-	if took, waits := longest.LastHold(); took != "" {
-		wait.mark = names.HeldLock(took, waits)
-	}
-	return wait
-}
-
-// nameByLocks adds the wait of the first server that has one to the violation of a standstill.
-func (w *world) nameByLocks(v *checker.Violation) {
-	for _, n := range w.servers() {
-		wait := locksIn(w.traces.stacks[n.Proc])
-		if wait.text == "" {
+		if slices.ContainsFunc(c, isBrief) {
 			continue
 		}
-		v.Harm.Deadlock = wait.isDeadlock
-		v.Detail = stage.NameOf(n.Proc) + " has " + wait.text + ". " + v.Detail
-		if wait.mark != "" {
-			names.Rename(v, names.CommitA7cda2a8, wait.mark)
+		var sites []names.LockSite
+		for _, s := range c.Stacks() {
+			sites = append(sites, siteOf(s))
 		}
-		return
+		waits = append(waits, lockWait{text: "a deadlock: " + all.Explain(c[0]), mark: names.Deadlock(sites), isDeadlock: true})
 	}
+	waiting := slices.DeleteFunc(slices.Clone(all), isBrief)
+	slices.SortStableFunc(waiting, func(a, b *dump.Goroutine) int { return cmp.Compare(b.Waited, a.Waited) })
+	for _, g := range waiting {
+		var mark string
+		if took, holderWaits := g.LastHold(); took != nil && g.Waited >= standstill/2 {
+			mark = names.HeldLock(siteOf(took), siteOf(holderWaits))
+		}
+		if !slices.ContainsFunc(waits, func(w lockWait) bool { return w.mark == mark }) {
+			waits = append(waits, lockWait{text: "a long wait for a lock: " + all.Explain(g), mark: mark})
+		}
+	}
+	return waits
+}
+
+func siteOf(s dump.Stack) names.LockSite {
+	if s == nil {
+		return names.LockSite{}
+	}
+	return names.LockSite{Function: s.Own().Name(), Caller: s.Caller()}
+}
+
+// nameByLocks adds the first wait to the violation of a standstill. Any other one may be the cause as well, so each gets a copy.
+func (w *world) nameByLocks(v *checker.Violation) (others []checker.Violation) {
+	var all []checker.Violation
+	for _, n := range w.servers() {
+		for _, wait := range locksIn(w.traces.stacks[n.Proc], w.file.Recovery) {
+			named := *v
+			named.Harm.Deadlock = wait.isDeadlock
+			named.Detail = stage.NameOf(n.Proc) + " has " + wait.text + ". " + v.Detail
+			if wait.mark != "" {
+				names.Rename(&named, names.CommitA7cda2a8, wait.mark)
+			}
+			if !slices.ContainsFunc(all, func(o checker.Violation) bool { return o.Mark == named.Mark }) {
+				all = append(all, named)
+			}
+		}
+	}
+	if len(all) > 1 {
+		all = slices.DeleteFunc(all, func(o checker.Violation) bool { return o.Mark == v.Mark })
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	*v = all[0]
+	return all[1:]
 }
 
 // waitOfOperation is workload.Config.WaitOf.

@@ -85,7 +85,8 @@ func (w *world) addFingerprints(o *runs.Outcome) {
 		v.Fingerprint.Lines = w.traces.linesBefore(v)
 		if v.Step == w.traces.standstill && (v.Property == checker.Liveness || v.Property == checker.Bound) {
 			v.Fingerprint.Calls = w.waitsOf(v)
-			w.nameByLocks(v)
+			others := w.nameByLocks(v)
+			o.Violations = append(o.Violations, others...)
 		}
 	}
 }

@@ -81,8 +81,7 @@ func (s *syncSearch) try(t *syncTrial) tried {
 		return tried{syncTrial: t}
 	}
 	renewLimit(s.config)
-	t.durable = s.durable
-	t.hasStacks = t.hasStacks || s.durable != nil
+	t.hasStacks = t.hasStacks || t.durable != nil
 	further := s.world.changed(difference{trial: t})
 	o, err := further.Run(s.vocabulary, s.config)
 	s.trials++
@@ -152,6 +151,7 @@ func haveSameBlame(a, b *files.Call) bool {
 // cause is a missing sync that trials have shown.
 type cause struct {
 	checker.MissingSync
+	target   shown // for which the trials were made
 	symptom  shown // of the trial that loses the call
 	lossless tried
 }
@@ -163,7 +163,7 @@ func (s *syncSearch) find(v shown, trace *syncTrial) (found *cause, mayBeOther b
 	if !slices.ContainsFunc(suspects, func(c suspect) bool { return c.last.LacksSync }) {
 		return nil, true
 	}
-	sparing := func(b border) tried { return s.try(&syncTrial{border: b, until: v.until}) }
+	sparing := func(b border) tried { return s.try(&syncTrial{border: b, durable: s.durable, until: v.until}) }
 	lossless := sparing(border{loss: suspects[len(suspects)-1].loss, upTo: allCalls})
 	if !lossless.hasVerdict || lossless.has(v) {
 		return nil, lossless.hasVerdict
@@ -184,14 +184,17 @@ func (s *syncSearch) find(v shown, trace *syncTrial) (found *cause, mayBeOther b
 	if !call.last.LacksSync {
 		return nil, false
 	}
-	found = &cause{MissingSync: trace.missingSync(call.last, trace.losses[call.loss-1]), lossless: lossless}
+	found = &cause{MissingSync: trace.missingSync(call.last, trace.losses[call.loss-1]), target: v, lossless: lossless}
 	for agree, disagree := 0, 0; agree < placebosNeeded; {
 		placebo := agree + disagree + 1
 		symptom := sparing(border{loss: call.loss, upTo: call.first.Number - 1, placebo: placebo}).newIn(lossless)
 		if symptom != nil && passes(border{loss: call.loss, upTo: call.last.Number, placebo: placebo}) {
 			found.symptom = *symptom
 			agree++
-		} else if disagree++; disagree == placebosNeeded {
+			continue
+		}
+		disagree++
+		if disagree == placebosNeeded {
 			return nil, false
 		}
 	}
@@ -201,11 +204,11 @@ func (s *syncSearch) find(v shown, trace *syncTrial) (found *cause, mayBeOther b
 // findFirst returns the cause of the first violation that a loss has caused, or nil. trace may be nil.
 func (s *syncSearch) findFirst(shows []shown, trace *syncTrial) *cause {
 	for _, v := range shows[:min(len(shows), mostTargets)] {
-		if v.at < s.world.counts.firstPowerLoss && s.durable == nil {
+		if s.lossesBefore(v) == 0 && s.durable == nil {
 			continue
 		}
 		if trace == nil || trace.until < v.at {
-			trace = s.try(&syncTrial{hasStacks: true, until: v.at}).syncTrial
+			trace = s.try(&syncTrial{hasStacks: true, durable: s.durable, until: v.at}).syncTrial
 		}
 		if found, mayBeOther := s.find(v, trace); !mayBeOther {
 			return found
@@ -230,12 +233,13 @@ func (s *syncSearch) explain(original []shown) (e experiment) {
 			break
 		}
 		s.durable = append(s.durable, c.Identity)
-		rest = s.try(&syncTrial{until: sim.Never})
+		rest = s.try(&syncTrial{durable: s.durable, until: sim.Never})
+		c.Callers = names.JoinCallers(c.Callers, rest.callersOf(c.Identity))
 		c.Trials, c.IsUnchecked = s.trials, !rest.hasVerdict
 		isUsed := false
 		for i, v := range original {
-			mayFollow := v.at >= sim.Time(c.At) && !c.lossless.has(v)
-			if e.causes[i].Identity == "" && mayFollow && !rest.repeats(v) {
+			mayFollow := v.at >= sim.Time(c.At) && !c.lossless.has(v) && !rest.repeats(v)
+			if e.causes[i].Identity == "" && mayFollow && s.isNoChance(v, c) {
 				e.causes[i], isUsed = c.MissingSync, true
 			}
 		}
@@ -253,6 +257,26 @@ func (s *syncSearch) explain(original []shown) (e experiment) {
 		}
 	}
 	return e
+}
+
+// isNoChance takes a violation that goes away with a cause. Any change can make a rare one go away, so it must be like those
+// of the cause's trials, or stay in a placebo trial.
+func (s *syncSearch) isNoChance(v shown, c *cause) bool {
+	if (tried{shows: []shown{c.target, c.symptom}}).has(v) {
+		return true
+	}
+	for placebo := 1; placebo <= placebosNeeded; placebo++ {
+		if t := s.try(&syncTrial{border: border{loss: s.lossesBefore(v), placebo: placebo}, until: v.until}); t.has(v) {
+			return true
+		}
+	}
+	return false
+}
+
+// lossesBefore counts the power losses of the run itself before a violation.
+func (s *syncSearch) lossesBefore(v shown) int {
+	count, _ := slices.BinarySearch(s.world.counts.powerLossTimes, v.at+1)
+	return count
 }
 
 // ofTrial returns a violation of a trial as one of the run, whose record lacks its steps and operations.
@@ -276,7 +300,8 @@ func (w *world) addCauses(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) err
 		c = forFurtherRun(c)
 		c.EarlyEnd, c.Expected = w.config.EarlyEnd, nil
 		s := &syncSearch{world: w, vocabulary: v, config: c, stepsLeft: max(trialSteps, trialStepsPerStep*int64(o.Steps))}
-		if e = s.explain(w.shownIn(o)); s.err != nil {
+		e = s.explain(w.shownIn(o))
+		if s.err != nil {
 			return s.err
 		}
 		experiments.store(key, e)
@@ -285,6 +310,9 @@ func (w *world) addCauses(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) err
 		o.Violations[i].MissingSync = e.causes[i]
 	}
 	o.Violations = slices.Concat(o.Violations, e.further)
+	for _, found := range o.Violations {
+		o.Evidence.AddCallers(found.MissingSync.Identity, found.MissingSync.Callers)
+	}
 	return nil
 }
 

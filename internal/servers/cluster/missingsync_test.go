@@ -164,10 +164,59 @@ func TestAnEntryCoversOneMissingSync(t *testing.T) {
 	}
 }
 
+func TestAnEntryCoversOnlyItsCallers(t *testing.T) {
+	one := withBugs(t, "rename", append(writesAndDeletes, lossOfPower)...)
+	two := withBugs(t, "rename two-callers", append(writesAndDeletes, lossOfPower)...)
+	verdict := func(listed, run trial) scenarios.Verdict {
+		var known campaign.Known
+		lines := names.EntryLines(lostRename, listed.Evidence.CallersOf(lostRename)...)
+		if err := known.Parse(nil, "known.toml", []byte(strings.Join(lines, "\n"))); err != nil {
+			t.Fatal(err)
+		}
+		res := *run.Result
+		known.Accept("mixed", &res, time.Now())
+		return res.Verdict
+	}
+	got := [...]scenarios.Verdict{verdict(one, one), verdict(two, one), verdict(two, two), verdict(one, two)}
+	if got != [...]scenarios.Verdict{scenarios.Pass, scenarios.Pass, scenarios.Pass, scenarios.Violation} {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestOnlyAnotherKnownSyncPermitsAFix(t *testing.T) {
+	cat, c := caseWithBugs(t, "rename", append(writesAndDeletes, lossOfPower)...)
+	var known campaign.Known
+	if err := known.Parse(nil, "known.toml", []byte(strings.Join(names.EntryLines(lostRename), "\n"))); err != nil {
+		t.Fatal(err)
+	}
+	for cause, isFixed := range map[string]bool{"": true, lostRename: false} {
+		file := &scenarios.SeedFile{Case: c, Expect: scenarios.Expect{Verdict: scenarios.Violation, Signature: "CRASH/program-ended", Cause: cause}}
+		replayed, err := known.Replay(cat, file, scenarios.RunOptions{}, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		search := campaign.SearchOf(cat, file, 2)
+		search.Known = func(res *scenarios.Result) { known.Accept("mixed", res, time.Now()) }
+		similar, err := campaign.RecheckFile(t.Context(), search, file)
+		if err != nil || (similar.Other == nil) != isFixed || (replayed.Outcome != campaign.Reproduced) != isFixed {
+			t.Errorf("with the cause %q: %v, %+v, %v", cause, replayed.Outcome, similar, err)
+		}
+	}
+}
+
+func TestAHarmlessDeadlockHidesNoOther(t *testing.T) {
+	for _, bug := range []string{"locks-twice", "holds-lock"} {
+		alone, both := withBugs(t, bug, writesAndDeletes...).findings(), withBugs(t, bug+" counts", writesAndDeletes...).findings()
+		if len(both) != 2 || !slices.Contains(both, alone[0]) {
+			t.Errorf("%q, and with the other one %q", alone, both)
+		}
+	}
+}
+
 func TestLocksNameAStandstill(t *testing.T) {
 	for bug, want := range map[string]string{
 		"lock-order":  "a deadlock in main.flush and main.put and main.serve and main.size",
-		"locks-twice": "a deadlock in main.serve and main.size",
+		"locks-twice": "a deadlock in main.serve and main.size, called by main.get",
 		"holds-lock":  "a lock is held by main.flush, which waits in main.flush",
 	} {
 		v := withBugs(t, bug, writesAndDeletes...).Violations[0]

@@ -403,7 +403,6 @@ func (n *node) bury() {
 	switch cause {
 	case stage.PowerLost:
 		w.counts.PowerLosses++
-		w.counts.firstPowerLoss = cmp.Or(w.counts.firstPowerLoss, w.stage.Kernel.Now())
 		w.tell(n.Proc, "loses power")
 		n.sockets.PowerLost()
 	case stage.Crashed:

@@ -285,8 +285,8 @@ func (n *node) recordWaits(stacks string) {
 	} else if !n.life.ready {
 		text = n.lack()
 	}
-	if why := locksIn(stacks).text; why != "" {
-		text += ". It has " + why
+	if waits := locksIn(stacks, 0); waits != nil {
+		text += ". It has " + waits[0].text
 	}
 	n.world.stage.Events.Add(n.Proc, kind.Waits, text, "for", "", "stack", n.inOwnTerms(dump.GroupStacks(stacks)))
 }

@@ -38,14 +38,15 @@ func (w *world) addRemarks(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) er
 	c = forFurtherRun(c)
 	c.EarlyEnd = false // another violation could end that run
 	hasPOSIX := w.model != files.Ext4 || w.laterPOSIX
+	lacksCause := slices.ContainsFunc(o.Violations, func(v checker.Violation) bool { return v.MissingSync == checker.MissingSync{} })
 	for _, e := range []struct {
 		applies bool
 		differs difference
 		remark  func(found checker.Violation, others []checker.Violation, decided bool) string
 	}{
 		{hasPOSIX && o.Counts.PowerLosses+o.Counts.Disk.NoSpace > 0, difference{onlyExt4: true}, noteOnModel},
-		{w.workload.Bulk.Works(), difference{leftOut: nemesis.PurposeBulk}, noteIfGone(needsBulk)},
-		{w.bulk.jumps > 0, difference{leftOut: nemesis.PurposeTimeJump}, noteIfGone(fmt.Sprintf(needsJump, w.bulk.skipped))},
+		{lacksCause && w.workload.Bulk.Works(), difference{leftOut: nemesis.PurposeBulk}, noteIfGone(needsBulk)},
+		{lacksCause && w.bulk.jumps > 0, difference{leftOut: nemesis.PurposeTimeJump}, noteIfGone(fmt.Sprintf(needsJump, w.bulk.skipped))},
 	} {
 		if !e.applies || c.BeginRemarkRun != nil && !c.BeginRemarkRun() {
 			continue
@@ -57,6 +58,9 @@ func (w *world) addRemarks(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) er
 		decided := other.Unfinished == nil && other.Judgement.Inconclusive == 0
 		for i := range o.Violations {
 			found := &o.Violations[i]
+			if found.MissingSync.InTrial {
+				continue
+			}
 			remark := e.remark(*found, other.Violations, decided)
 			found.Parts.OnCase += remark
 			found.Detail += remark
@@ -86,7 +90,8 @@ func (w *world) repeater(v *sim.Vocabulary, c runs.Config) func(*workload.Divers
 	const mostRepeats = 4
 	repeats := 0
 	return func(d *workload.Diversion) {
-		if repeats++; repeats > mostRepeats || w.overLimit {
+		repeats++
+		if repeats > mostRepeats || w.overLimit {
 			return
 		}
 		differs := w.difference
@@ -123,7 +128,7 @@ func (w *world) changed(d difference) *world {
 // noteIfGone returns a function like noteOnModel. That gives the remark if the further run does not break the rule.
 func noteIfGone(remark string) func(checker.Violation, []checker.Violation, bool) string {
 	return func(found checker.Violation, others []checker.Violation, decided bool) string {
-		if decided && !slices.ContainsFunc(others, func(v checker.Violation) bool { return v.Signature() == found.Signature() }) {
+		if decided && found.MissingSync.Identity == "" && !slices.ContainsFunc(others, func(v checker.Violation) bool { return v.Signature() == found.Signature() }) {
 			return remark
 		}
 		return ""

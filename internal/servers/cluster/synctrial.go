@@ -63,6 +63,7 @@ func (n *node) callers() func() int {
 func (n *node) losePower() {
 	t := n.world.trial
 	if t == nil {
+		n.world.counts.powerLossTimes = append(n.world.counts.powerLossTimes, n.world.stage.Kernel.Now())
 		n.EndProcess()
 		return
 	}
@@ -110,6 +111,7 @@ func (t *syncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSy
 	const mostShown = 3
 	call := t.diskCall(c)
 	m := checker.MissingSync{Identity: names.MissingSync(call), Call: call.Verb, Path: c.Path, Needs: "file", Node: uint64(loss.server), At: int64(loss.at)}
+	m.Callers = t.stacks.Stack(c.Caller).Checksum()
 	if c.Verb.ChangesName() {
 		m.Needs = "folder"
 	}
@@ -124,4 +126,18 @@ func (t *syncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSy
 	}
 	m.Stack = strings.Join(shown, ", called by ")
 	return m
+}
+
+// callersOf returns the callers of all lost calls with a name that lack a sync.
+func (t *syncTrial) callersOf(name string) (callers string) {
+	isSeen := map[int]bool{}
+	for _, loss := range t.losses {
+		for _, c := range loss.lost {
+			if c.LacksSync && !isSeen[c.Caller] && names.MissingSync(t.diskCall(c)) == name {
+				isSeen[c.Caller] = true
+				callers = names.JoinCallers(callers, t.stacks.Stack(c.Caller).Checksum())
+			}
+		}
+	}
+	return callers
 }

@@ -110,8 +110,8 @@ func TestAStepNamesItsSignal(t *testing.T) {
 }
 
 func TestAFaultNamesACrashWhateverItsHandlerDoes(t *testing.T) {
-	for _, handling := range []string{"return", "abort", "resend", "exit", "kill"} {
-		for text, function := range map[string]string{"1": "first_fault", "2": "second_fault"} {
+	for _, handling := range []string{"return", "abort", "resend", "exit", "kill", "fault"} {
+		for text, function := range map[string]string{"1": "first_fault", "2": "second_fault", "3": "null_call"} {
 			v, _ := failInC(t, "handles-"+handling, text, "may_exit = true").Primary()
 			if !strings.HasPrefix(v.Mark, "SIGSEGV, in C."+function) {
 				t.Errorf("%s in %s: %q", handling, function, v.Identity())

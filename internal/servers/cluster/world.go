@@ -119,10 +119,10 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		w.concludeControl(o)
 		return o, nil
 	}
-	if err := w.addRemarks(v, c, o); err != nil {
+	if err := w.addCauses(v, c, o); err != nil {
 		return nil, err
 	}
-	return o, w.addCauses(v, c, o)
+	return o, w.addRemarks(v, c, o)
 }
 
 // play makes the steps of the run, and ends the processes.
@@ -346,7 +346,7 @@ type counts struct {
 	runs.Counts
 	aimed []sim.Purpose // faults at cues that package faults does not count
 
-	firstPowerLoss  sim.Time
+	powerLossTimes  []sim.Time
 	snapshots       evidence.ByName // by use
 	hadSnapshot     bool            // see snapshotcrashes.go
 	snapshotCrashes uint64

@@ -59,14 +59,18 @@ func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
 // nameOf returns the identity of a violation as the store has it. A user's rule can contain any bytes.
 func nameOf(v checker.Violation) string { return sim.Printable(names.Of(v)) }
 
-// noteFormer lets the store find the past of a finding that earlier versions named differently. The caller holds s.counting.
+// noteFormer lets the store find the past of a finding that earlier versions named differently, and keeps its callers.
+// The caller holds s.counting.
 func (s *Shard) noteFormer(v checker.Violation) {
 	name, past := nameOf(v), names.PastOf(v)
+	if callers := v.MissingSync.Callers; callers != "" {
+		s.tally.Add(&store.Tally{Callers: map[string]string{name: callers}})
+	}
 	if past.Earlier != nil {
 		s.tally.Add(&store.Tally{Earlier: map[string][]string{name: past.Earlier}})
 	}
 	if past.Before != "" {
-		s.tally.Add(&store.Tally{Before: map[string]string{name: past.Before}})
+		s.tally.Add(&store.Tally{Before: map[string][]string{name: {past.Before}}})
 	}
 	if past.Former != "" {
 		s.tally.Add(&store.Tally{Former: map[string]string{name: past.Former}})
@@ -178,4 +182,11 @@ func wordsOf(cat *scenarios.Catalogue) (words []store.Word, err error) {
 		words = append(words, store.Word{Name: e.String(), Group: store.GroupExemptions, Doc: e.Subject() + " not checked: " + e.Reason()})
 	}
 	return append(words, faultWords(cat)...), err
+}
+
+// Callers returns those of a missing sync, in the runs and the replays of the shard.
+func (s *Shard) Callers(identity string) string {
+	s.counting.Lock()
+	defer s.counting.Unlock()
+	return s.tally.Callers[identity]
 }

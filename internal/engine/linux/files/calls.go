@@ -3,6 +3,7 @@ package files
 // This file tells which calls a power loss undoes, and can spare some of them. Until it spares one, the run stays the same.
 
 import (
+	"cmp"
 	"slices"
 
 	"raftsim/raft/vfs"
@@ -30,13 +31,12 @@ type Call struct {
 	Number uint64 // from 1 on each machine
 	Verb   Verb
 	Caller int    // see Config.Caller
-	Path   string // at the power loss
+	Path   string // of a name at the call, and of bytes at the power loss
 	// LacksSync says that a further sync could have helped: the process has gone on as if the call were durable. Otherwise
 	// its own sync had begun or had failed, or nothing has relied on it yet. A server must survive the loss of such a call.
 	LacksSync bool
 
 	inode *inode
-	slot  slot   // of a change of names
 	life  uint64 // of its process
 	span  disk.Span
 	data  []byte // the end of span; the bytes before it are zeros
@@ -71,11 +71,11 @@ func (fs *FS) noteName(c *change) {
 	switch {
 	case fs.config.Caller == nil:
 	case c.to.dir == nil:
-		c.call = fs.noteCall(Call{Verb: Removal, inode: c.inode, slot: c.from})
+		c.call = fs.noteCall(Call{Verb: Removal, inode: c.inode, Path: c.from.path()})
 	case c.from.dir == nil:
-		c.call = fs.noteCall(Call{Verb: Create, inode: c.inode, slot: c.to})
+		c.call = fs.noteCall(Call{Verb: Create, inode: c.inode, Path: c.to.path()})
 	default:
-		c.call = fs.noteCall(Call{Verb: Rename, inode: c.inode, slot: c.to})
+		c.call = fs.noteCall(Call{Verb: Rename, inode: c.inode, Path: c.to.path()})
 	}
 }
 
@@ -153,9 +153,10 @@ func (fs *FS) NoteSent() {
 // LosePower calls cut, which must cut the power of the disk. It returns the calls that this may undo, the oldest first.
 // Those for which spare returns true keep their effect.
 func (fs *FS) LosePower(cut func(), spare func(*Call) bool) (lost []*Call) {
-	paths := fs.paths()
+	paths := map[uint64]string{}
+	fs.Peek(func(p Peeked) { paths[p.Inode] = p.Path })
 	isSpared := func(c *Call) bool {
-		c.isLost, c.Path = true, paths.of(c)
+		c.isLost, c.Path = true, cmp.Or(c.Path, paths[c.inode.number], "a removed file")
 		return spare(c)
 	}
 	var written []fileCopy
@@ -213,20 +214,4 @@ func (fs *FS) lacksSync(c *Call, later []*Call) bool {
 	return false
 }
 
-// pathTable has the names that processes see, by the numbers of their inodes.
-type pathTable map[uint64]string
-
-func (fs *FS) paths() pathTable {
-	all := pathTable{fs.root.number: ""}
-	fs.Peek(func(p Peeked) { all[p.Inode] = p.Path })
-	return all
-}
-
-func (all pathTable) of(c *Call) string {
-	if c.slot.dir != nil {
-		return all[c.slot.dir.number] + "/" + c.slot.name
-	} else if path, exists := all[c.inode.number]; exists {
-		return path
-	}
-	return "a removed file"
-}
+func (s slot) path() string { return s.dir.path() + "/" + s.name }

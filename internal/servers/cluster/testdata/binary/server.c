@@ -68,6 +68,7 @@ static const char *handling;
 static void on_fault(int number) {
 	if (!strcmp(handling, "abort")) abort();
 	if (!strcmp(handling, "exit")) _exit(0);
+	if (!strcmp(handling, "fault")) *(volatile char *)24 = 3;
 	signal(number, SIG_DFL);
 	if (!strcmp(handling, "resend")) kill(getpid(), number);
 	if (!strcmp(handling, "kill")) kill(getpid(), SIGKILL);
@@ -75,6 +76,9 @@ static void on_fault(int number) {
 
 __attribute__((noinline)) void first_fault(void) { *(volatile char *)8 = 1; }
 __attribute__((noinline)) void second_fault(void) { *(volatile char *)16 = 2; }
+
+static void (*volatile absent)(void);
+__attribute__((noinline)) void null_call(void) { absent(), absent(); }
 
 // fail writes a text in the way that how names. With "full-" before that, it first waits for a full disk.
 static void fail(const char *how, char *text) {
@@ -94,7 +98,7 @@ static void fail(const char *how, char *text) {
 	if (!strcmp(how, "goes-on")) say(text), send(socket(AF_INET, SOCK_STREAM, 0), "", 0, MSG_NOSIGNAL), die("FATAL a gap\n");
 	if (!strcmp(how, "other-aborts")) pthread_create(&t, 0, die_in_thread, text);
 	if (!strcmp(how, "faults")) signal(SIGSEGV, abort_at_signal), say(text), *(volatile char *)8 = 1;
-	if (!strncmp(how, "handles-", 8)) handling = how + 8, signal(SIGSEGV, on_fault), *text == '1' ? first_fault() : second_fault();
+	if (!strncmp(how, "handles-", 8)) handling = how + 8, signal(SIGSEGV, on_fault), *text == '1' ? first_fault() : *text == '2' ? second_fault() : null_call();
 	if (!strcmp(how, "frees")) say(text), close(2), free((char *)calloc(1, 64) + 16);
 }
 
