@@ -42,7 +42,11 @@ func (t *testCommand) runNative() error {
 	flags := t.flags
 	flags.FailFast = flags.FailFast && !t.cmd.Flags().Changed("known") && !flags.AllowTiming // an accepted failure must not end the other tests
 	var systems []*gotest.System
+	groups := map[string]*build.Group{}
 	for _, p := range packages {
+		p.Group = cmp.Or(groups[p.Package.Root], new(build.Group))
+		p.Group.Packages = append(p.Group.Packages, p.Package.Name)
+		groups[p.Package.Root] = p.Group
 		p.Flags, p.Module, p.Status, p.Verbose = flags, module, t.status, t.verbose || t.json
 		systems = append(systems, p.System)
 		report.packages[p.Scenario().Name] = p

@@ -3,17 +3,21 @@ package command
 import (
 	"context"
 	"fmt"
+	"io"
+	"runtime"
+	"strings"
+	"sync"
 
 	"raftsim/internal/engine/build"
 	"raftsim/internal/gotest"
 )
 
-// testBuilds compiles the packages of the command test, one after the other.
+// testBuilds compiles the packages of the command test.
 type testBuilds struct {
 	*testCommand
 	systems  []*gotest.System
 	untested []string // the packages without tests
-	done     int      // of systems
+	done     int      // of systems, before the runs
 }
 
 // packageError says that a package does not build.
@@ -25,26 +29,67 @@ type packageError struct {
 func (e *packageError) Error() string { return e.err.Error() }
 func (e *packageError) Unwrap() error { return e.err }
 
-// beforeRuns builds the first package. A store needs all of them, because their hashes name its build.
+// beforeRuns builds the first package alone, so that only one job compiles the standard library.
+// A store needs all packages, because their hashes name its build.
 func (b *testBuilds) beforeRuns() error {
-	if b.cmd.Flags().Changed("store") {
-		if err := b.all(context.Background(), func(int) {}); err != nil {
-			return err
-		}
-		return b.rest(context.Background()) // a night must not begin if it cannot pass
+	ctx := context.Background()
+	if err := b.compile(ctx, 0, b.cmd.ErrOrStderr()); err != nil {
+		return err
 	}
-	return b.compile(context.Background(), 0)
+	b.done = max(b.done, 1)
+	if !b.cmd.Flags().Changed("store") {
+		return nil
+	}
+	if err := b.all(ctx, func(int) {}); err != nil {
+		return err
+	}
+	b.done = len(b.systems)
+	return b.rest(ctx) // a night must not begin if it cannot pass
 }
 
-// all is a campaign.Config.Build.
+// all is a campaign.Config.Build with one job for each worker. It reports in the order of the packages, up to the first error.
 func (b *testBuilds) all(ctx context.Context, ready func(scenario int)) error {
+	notes := make([]strings.Builder, len(b.systems))
+	results := make([]chan error, len(b.systems))
+	queue := make(chan int, len(b.systems))
 	for i := range b.systems {
-		if err := b.compile(ctx, i); err != nil {
+		results[i] = make(chan error, 1)
+		queue <- i
+	}
+	close(queue)
+	var jobs sync.WaitGroup
+	defer jobs.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	for range min(b.workers(), len(b.systems)) {
+		jobs.Go(func() {
+			for i := range queue {
+				err := b.compile(ctx, i, &notes[i])
+				results[i] <- err
+				if err != nil {
+					return
+				}
+			}
+		})
+	}
+	for i, result := range results {
+		err := <-result
+		if notes[i].Len() > 0 {
+			fmt.Fprint(b.cmd.ErrOrStderr(), &notes[i])
+		}
+		if err != nil {
 			return err
 		}
 		ready(i)
 	}
 	return nil
+}
+
+func (b *testBuilds) workers() int {
+	if n, _ := b.cmd.Flags().GetInt("workers"); n > 0 {
+		return n
+	}
+	return runtime.GOMAXPROCS(0)
 }
 
 // rest is a campaign.Config.BuildRest.
@@ -54,7 +99,7 @@ func (b *testBuilds) rest(ctx context.Context) error {
 	return b.compileUntested(ctx, untested)
 }
 
-func (b *testBuilds) compile(ctx context.Context, i int) error {
+func (b *testBuilds) compile(ctx context.Context, i int, notes io.Writer) error {
 	if i < b.done {
 		return nil
 	}
@@ -63,9 +108,8 @@ func (b *testBuilds) compile(ctx context.Context, i int) error {
 	task := b.status.Begin(s.Package.Name, text)
 	defer task.End()
 	s.Progress = func(p build.Progress) { task.Set(text + ": " + p.String()) }
-	if err := compileSystem(s, ctx, b.cmd.ErrOrStderr()); err != nil {
+	if err := compileSystem(s, ctx, notes); err != nil {
 		return &packageError{name: s.Package.Name, err: err}
 	}
-	b.done++
 	return nil
 }

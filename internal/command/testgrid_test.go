@@ -9,6 +9,7 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
@@ -167,7 +168,10 @@ func (m gridMode) run(t *testing.T, code int, list string, slots [2]string, part
 func compileOnce(t *testing.T) {
 	compile, built := compileSystem, map[string]gotest.System{}
 	t.Cleanup(func() { compileSystem = compile })
+	var mutex sync.Mutex
 	compileSystem = func(s *gotest.System, ctx context.Context, notes io.Writer) error {
+		mutex.Lock()
+		defer mutex.Unlock()
 		first, ok := built[s.Package.Name]
 		if !ok {
 			err := compile(s, ctx, notes)

@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"hash/fnv"
@@ -13,7 +14,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
+	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/origin"
@@ -26,7 +29,7 @@ const (
 	mostLinked = 20_000
 )
 
-// Module reads each file once for all packages. The zero value is ready.
+// Module reads each file once for all packages. The zero value is ready, and it is safe for concurrent use.
 type Module struct {
 	// Own has the files and folders of the command itself, such as its store. They are no part of what is tested.
 	Own []os.FileInfo
@@ -35,10 +38,12 @@ type Module struct {
 	// Omitted is a file that tests do not get: the bundle that the command replaces. It may be nil.
 	Omitted os.FileInfo
 
-	contents map[string]content // by real path
+	mutex    sync.Mutex
+	contents map[string]content       // by real path
+	origins  map[string]origin.Origin // by the folder of a module
 
-	origin     origin.Origin // of the module in originRoot
-	originRoot string
+	askFlags sync.Once
+	ignored  string
 }
 
 type content struct {
@@ -55,7 +60,14 @@ func (m *Module) isOwn(info os.FileInfo) bool {
 	return slices.ContainsFunc(m.Own, func(own os.FileInfo) bool { return os.SameFile(own, info) })
 }
 
+func (m *Module) ignoredFlags(ctx context.Context) string {
+	m.askFlags.Do(func() { m.ignored = build.IgnoredFlags(ctx) })
+	return m.ignored
+}
+
 func (m *Module) read(name string) (content, error) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
 	if c, ok := m.contents[name]; ok {
 		return c, nil
 	}

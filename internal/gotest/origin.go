@@ -19,10 +19,16 @@ func (s *System) Origin() origin.Origin {
 // readOrigin asks git once for the packages of a module.
 func (s *System) readOrigin() {
 	m := cmp.Or(s.Module, new(Module))
-	if m.originRoot != s.Package.Root {
-		m.origin, m.originRoot = origin.OfBinary(s.binary.Path, s.Package.Root), s.Package.Root
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	if m.origins == nil {
+		m.origins = map[string]origin.Origin{}
 	}
-	s.origin = m.origin
+	root := s.Package.Root
+	if _, ok := m.origins[root]; !ok {
+		m.origins[root] = origin.OfBinary(s.binary.Path, root)
+	}
+	s.origin = m.origins[root]
 	s.origin.Native = origin.NativeOf(&s.binary.Executable)
 }
 

@@ -52,6 +52,8 @@ type System struct {
 	Status *status.Board
 	// Module is shared by the systems of one command. It may be nil.
 	Module *Module
+	// Group is shared by the systems of one Go module. It may be nil.
+	Group *build.Group
 	// Runtime1 makes Compile build for runtime 1, and not for the newest one.
 	Runtime1 bool
 	// Bundled makes Compile read a bundle, and not the source. It may be nil.
@@ -75,14 +77,16 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 	}
 	source := s.sourceIn(s.Package.Path)
 	source.Test, source.Debug = true, s.Stop != nil
+	source.Group = s.Group
 	source.Unoptimized = s.Stop.WantsVariables()
 	if s.binary, err = buildAndOpen(ctx, source); err != nil {
 		return err
 	}
-	if ignored := build.IgnoredFlags(ctx); ignored != "" {
+	shared := cmp.Or(s.Module, new(Module))
+	if ignored := shared.ignoredFlags(ctx); ignored != "" {
 		fmt.Fprintf(notes, "note  %s  %s\n", s.Package.Name, ignored)
 	}
-	s.module, err = copyModule(s.Package, cmp.Or(s.Module, new(Module)))
+	s.module, err = copyModule(s.Package, shared)
 	s.noteLimits(notes)
 	s.compilePrograms(ctx)
 	s.finishCompile()

@@ -19,6 +19,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 
 	"raftsim/internal/engine/cache"
 	"raftsim/internal/engine/overlay"
@@ -60,6 +61,8 @@ type Source struct {
 	IdleFork                   bool // see program.Executable
 	// Progress is called now and then while the go command has much to download or compile. It may be nil.
 	Progress func(Progress)
+	// Group is only for the tests of the package in Dir, without Version and Checkout. It may be nil.
+	Group *Group
 }
 
 // Program compiles a program for the simulator. If nothing has changed, it returns the last one (see stamp.go).
@@ -98,7 +101,11 @@ func Program(ctx context.Context, s Source) (*program.Executable, error) {
 
 // build asks the go command for the program.
 func (b *builder) build() (*program.Executable, error) {
-	defer limitCache()
+	limit := limitCache
+	if g := b.source.Group; g != nil { // the cache keeps the programs of a running command anyway
+		limit = func() { g.limited.Do(limitCache) }
+	}
+	defer limit()
 	if err := b.selectInputs(); err != nil {
 		return nil, err
 	}
@@ -135,11 +142,12 @@ type builder struct {
 	source       Source
 	dir, program string
 	env          []string
-	root         string   // the GOROOT of the toolchain, once overlay has found it
-	goVersion    string   // of that toolchain
-	modFile      string   // if not "", the go command reads and completes this file in place of go.mod
-	workspace    string   // the GOWORK of the source before selectModules, if it has a stamp
-	flags        []string // of the go command that compiles, once it runs
+	root         string            // the GOROOT of the toolchain, once overlay has found it
+	goVersion    string            // of that toolchain
+	modFile      string            // if not "", the go command reads and completes this file in place of go.mod
+	settings     map[string]string // of go env before selectModules, if the source can have a stamp
+	flags        []string          // of the go command that compiles, once it runs
+	results      *sync.Map         // of the Group, if listed is from there
 	// compilesTests is set when go test -c starts, whose -v names no package.
 	compilesTests bool
 	// copied has the versions of the downloaded modules that filesWith has replaced, by their paths. It is nil without changes.
@@ -163,6 +171,9 @@ func (b *builder) run(args ...string) (string, error) {
 	c := exec.CommandContext(b.ctx, b.program, args...)
 	c.Dir = b.dir
 	c.Env = append(c.Environ(), b.env...)
+	if b.compilesTests && os.Getenv("GOGC") == "" { // saves up to a tenth of the CPU time, for up to a quarter more memory
+		c.Env = append(c.Env, "GOGC=200")
+	}
 	if b.modFile != "" {
 		c.Env = append(c.Env, "GOFLAGS="+ownFlags+" -mod=mod '-modfile="+b.modFile+"'")
 	}
@@ -204,8 +215,20 @@ func folder(kind string, key ...any) (string, error) {
 	return cache.Use(root, prefix, prefix+hex.EncodeToString(sum[:8]))
 }
 
-// selectInputs selects the modules, and then their toolchain. With both, it lists the packages.
+// selectInputs selects the tools, and lists the packages with them.
 func (b *builder) selectInputs() error {
+	if b.selectFromGroup() {
+		return nil
+	}
+	if err := b.selectTools(); err != nil {
+		return err
+	}
+	b.listed, b.unlisted = b.readListing("-e", b.source.Package)
+	return nil
+}
+
+// selectTools selects the modules, and then their toolchain.
+func (b *builder) selectTools() error {
 	if err := b.selectModules(); err != nil {
 		return err
 	}
@@ -222,7 +245,6 @@ func (b *builder) selectInputs() error {
 	if !strings.HasPrefix(tools.Version, "go1.26") && !strings.HasPrefix(tools.Version, "go1.27") {
 		return &UnsupportedError{GoVersion, tools.Version}
 	}
-	b.listed, b.unlisted = b.readListing("-e")
 	return nil
 }
 
@@ -238,8 +260,8 @@ func (b *builder) overlay(files map[string]string) (string, error) {
 	if b.source.Runtime1 {
 		changed, err = overlay.Files1(b.root, options.Test)
 	} else {
-		b.flags = append(b.flags, overlay.CompilerFlags(b.root, options)...)
-		changed, err = overlay.Files(b.root, options)
+		b.flags = append(b.flags, b.compilerFlags(options)...)
+		changed, err = shared(b, options, func() (map[string]string, error) { return overlay.Files(b.root, options) })
 	}
 	if err != nil {
 		return "", &UnsupportedError{GoVersion, fmt.Sprintf("a changed %s (%v)", b.goVersion, err)}
@@ -251,7 +273,11 @@ func (b *builder) overlay(files map[string]string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	dir, err := folder("overlay", root, files) // overlay.json has whole paths, so a cache that was moved needs a new one
+	sums := map[string][sha256.Size]byte{} // folder is slow for long texts
+	for name, text := range files {
+		sums[name] = sha256.Sum256([]byte(text))
+	}
+	dir, err := folder("overlay", root, sums) // overlay.json has whole paths, so a cache that was moved needs a new one
 	if err != nil {
 		return "", err
 	}

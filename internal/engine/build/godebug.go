@@ -101,9 +101,9 @@ func (b builder) godebugInNewModule(p mainPackage, edits []string) (string, erro
 	return b.run(args...)
 }
 
-// runJSON decodes the output of the go command.
+// runJSON decodes the output of the go command. In a Group, it must be the same in each folder of the module.
 func (b *builder) runJSON(result any, args ...string) error {
-	text, err := b.run(args...)
+	text, err := shared(b, args, func() (string, error) { return b.run(args...) })
 	if err != nil {
 		return err
 	}

@@ -102,9 +102,15 @@ func Dependencies(ctx context.Context, s Source) ([]Dependency, error) {
 		return nil, nil
 	}
 	b := newBuilder(ctx, s, s.Dir)
+	if s.Group != nil {
+		b.settings = b.readSettings()
+	}
+	if b.selectFromGroup() {
+		return b.listed.dependencies(s), nil
+	}
 	if err := b.selectModules(); err != nil {
 		return nil, err
 	}
-	listed, err := b.readListing()
+	listed, err := b.readListing(cmp.Or(s.Package, "."))
 	return listed.dependencies(s), err
 }

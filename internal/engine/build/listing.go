@@ -1,7 +1,6 @@
 package build
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
@@ -22,16 +21,19 @@ type listedPackage struct {
 	Error                                                *struct{}
 	IgnoredGoFiles                                       []string
 	EmbedPatterns, TestEmbedPatterns, XTestEmbedPatterns []string
+	// These are ImportPath and Imports before withoutTestName.
+	id        string
+	importIDs []string
 }
 
 const listedFields = "ImportPath,Dir,Module,GoFiles,CgoFiles,EmbedFiles,Imports," +
 	"Standard,DepOnly,Error,IgnoredGoFiles,EmbedPatterns,TestEmbedPatterns,XTestEmbedPatterns"
 
-// readListing asks the go command, with further flags of go list.
-func (b *builder) readListing(flags ...string) (listing, error) {
+// readListing asks the go command, with further flags of go list and the packages.
+func (b *builder) readListing(more ...string) (listing, error) {
 	s := b.source
 	args := []string{"list", "-deps", fmt.Sprint("-test=", s.Test), "-tags=" + strings.Join(s.Tags, ","), "-json=" + listedFields}
-	text, err := b.run(slices.Concat(args, flags, []string{cmp.Or(s.Package, ".")})...)
+	text, err := b.run(append(args, more...)...)
 	if err != nil {
 		return nil, err
 	}
@@ -41,6 +43,7 @@ func (b *builder) readListing(flags ...string) (listing, error) {
 		if err := packages.Decode(&p); err != nil {
 			return nil, err
 		}
+		p.id, p.importIDs = p.ImportPath, slices.Clone(p.Imports)
 		p.ImportPath = withoutTestName(p.ImportPath)
 		for i, imported := range p.Imports {
 			p.Imports[i] = withoutTestName(imported)
@@ -93,9 +96,12 @@ func (l listing) folders() map[string]string {
 func (l listing) fingerprint() []byte {
 	hash := sha256.New()
 	for _, p := range l {
+		if p.Standard { // a Group has these in another order
+			continue
+		}
 		version := p.Module.release()
 		fmt.Fprintln(hash, p.ImportPath, version)
-		if p.Standard || version != "" {
+		if version != "" {
 			continue
 		}
 		for _, name := range p.GoFiles {

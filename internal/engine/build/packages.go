@@ -27,3 +27,20 @@ func (b *builder) classifyPackages() {
 	l.lookalikes = overlay.LookalikesAmong(b.root, slices.Sorted(maps.Keys(l.isLocal)))
 	b.packages = l
 }
+
+// compilerFlags puts the pattern std in place of those for the folders of the library, if it matches the same packages.
+// The go command compiles each other pattern again for each package, which is a fifth of a small build.
+// The last pattern stays, because a program has the last flag in its build information.
+func (b *builder) compilerFlags(o overlay.Options) []string {
+	flags := overlay.CompilerFlags(b.root, o)
+	mayHaveLookalikes := len(b.packages.lookalikes) > 0 || len(b.packages.isLocal) == 0 || b.source.SkipsUnlisted
+	if mayHaveLookalikes || !strings.HasPrefix(b.goVersion, "go1.26") { // go test of Go 1.27 misses the pattern std
+		return flags
+	}
+	for i, flag := range flags[:len(flags)-1] {
+		if _, value, ok := strings.Cut(flag, "/...="); ok {
+			flags[i] = "-gcflags=std=" + value
+		}
+	}
+	return slices.Compact(flags)
+}

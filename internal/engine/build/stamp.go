@@ -64,26 +64,34 @@ func (b *builder) buildIfChanged() (*program.Executable, error) {
 // stampEntry returns the entry for all that a build depends on besides files. It reports false for a build without a stamp.
 func (b *builder) stampEntry() (entry cache.Entry[stamp], ok bool) {
 	s := b.source
-	s.Progress = nil
+	s.Progress, s.Group = nil, nil
 	isPattern := strings.Contains(s.Package, "...") || s.Package == "all" || s.Package == "work"
 	if isPattern || s.Cover || s.Debug { // patterns can match new folders, and equal programs share their scripts for debuggers
 		return entry, false
 	}
-	var settings, checkout map[string]string
-	err := b.runJSON(&settings, "env", "-json")
-	if err == nil && s.Checkout != "" {
+	var checkout map[string]string
+	var err error
+	if s.Checkout != "" {
 		checkout, err = modulesBelow(s.Checkout)
 	}
-	readsUnlistedFiles := settings["CGO_ENABLED"] != "0" || settings["GOFLAGS"] != ownFlags || settings["GOMOD"] == ""
-	if err != nil || readsUnlistedFiles {
+	b.settings = b.readSettings()
+	if err != nil || b.settings == nil {
 		return entry, false
 	}
-	delete(settings, "GOGCCFLAGS") // it names a temporary folder
 	// The compiler and the linker read variables that go env does not list.
 	variables := slices.DeleteFunc(os.Environ(), func(v string) bool { return !strings.HasPrefix(v, "GO") })
 	slices.Sort(variables)
-	b.workspace = settings["GOWORK"]
-	return cache.EntryOf[stamp]("stamp", s, b.dir, checkout, settings, variables), true
+	return cache.EntryOf[stamp]("stamp", s, b.dir, checkout, b.settings, variables), true
+}
+
+// readSettings returns the output of go env, or nil if a build may read files that watched lacks.
+func (b *builder) readSettings() (settings map[string]string) {
+	err := b.runJSON(&settings, "env", "-json")
+	if err != nil || settings["CGO_ENABLED"] != "0" || settings["GOFLAGS"] != ownFlags || settings["GOMOD"] == "" {
+		return nil
+	}
+	delete(settings, "GOGCCFLAGS") // it names a temporary folder
+	return settings
 }
 
 // hold keeps those of some files that are in the cache, and reports whether all exist.

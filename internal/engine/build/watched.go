@@ -38,7 +38,7 @@ func (b builder) listWatched() (watched, error) {
 	}
 	w.addModuleFilesAbove(b.dir)
 	modules := localModules{builder: &b, files: w.Files, paths: map[string][]string{}}
-	if err := modules.read(env.GOMOD, b.workspace, env.GOWORK); err != nil {
+	if err := modules.read(env.GOMOD, b.settings["GOWORK"], env.GOWORK); err != nil {
 		return watched{}, err
 	}
 	for _, p := range b.listed {

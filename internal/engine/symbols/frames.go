@@ -3,7 +3,6 @@ package symbols
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -175,11 +174,9 @@ func (t *Table) fileOf(b body) string {
 	return ""
 }
 
-var numbered = regexp.MustCompile(`([.-](func|gowrap|deferwrap|range|)\d+)+$`)
-
 // IsClosure reports whether the compiler has numbered a function.
 func IsClosure(name string) bool {
-	return name != "" && name[len(name)-1]-'0' <= 9 && numbered.MatchString(name)
+	return name != "" && name[len(name)-1]-'0' <= 9 && WithoutNumbers(name) != name
 }
 
 // IsGoWrapper reports whether the compiler has made a function for a go statement.
@@ -193,7 +190,15 @@ func IsDeferWrapper(name string) bool {
 }
 
 // WithoutNumbers returns the name of a function, or of the function around a closure.
-func WithoutNumbers(name string) string { return numbered.ReplaceAllString(name, "") }
+func WithoutNumbers(name string) string {
+	at := strings.LastIndexAny(name, ".-")
+	last := name[at+1:]
+	word := strings.TrimRight(last, "0123456789")
+	if at < 0 || word == last || !slices.Contains([]string{"func", "gowrap", "deferwrap", "range", ""}, word) {
+		return name
+	}
+	return WithoutNumbers(name[:at])
+}
 
 // around returns the last word of WithoutNumbers. The words before it say where that function was inlined.
 func around(name string) string {
