@@ -153,7 +153,7 @@ type MissingSync struct {
 	Function string `json:"function,omitempty"` // that makes the call; "" in a program without symbols
 	File     string `json:"file,omitempty"`     // of that function
 	Line     int    `json:"line,omitempty"`     // of the call; 0 outside Go
-	Stack    string `json:"stack,omitempty"`    // these three and the next callers, for people
+	Stack    string `json:"stack,omitempty"`    // the innermost call and its main callers, for people
 	Callers  string `json:"callers,omitempty"`  // a checksum for each stack of such a lost call, with spaces between them
 	Node     uint64 `json:"node,omitempty"`     // the server that has lost power
 	At       int64  `json:"at_ns,omitempty"`    // the time of that, in virtual nanoseconds

@@ -106,7 +106,7 @@ did not end.`,
 	addSeedNames(cmd, "seeds")
 	flags.StringVar(&f.shard, "shard", "", "run only part `I/N` of the seeds, like 2/3; together, the parts 1/N to N/N make all runs")
 	flags.DurationVar(&f.time, "time", 0, "start no new runs after this long (at least one is made); without a last seed, scenarios that find more bugs get more runs")
-	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs; 0 for one per core")
+	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs and builds; 0 for one per core")
 	flags.StringVar(&f.out, "out", "simrun-out", "`folder` for seed files; created with the first file")
 	flags.StringArrayVar(&f.ignore, "ignore", nil, "do not count violations of these `rules` or properties, like LIVE/no-leader,BOUND; may be repeated")
 	flags.StringVar(&f.known, "known", "", "do not count the violations that this `file` lists")

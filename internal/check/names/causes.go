@@ -84,12 +84,9 @@ var numbers = regexp.MustCompile(`[0-9a-f]*[0-9][0-9a-f]*`)
 
 // MissingSync returns the name of a call that lacks a sync. It has no lines, so it outlasts edits.
 func MissingSync(c DiskCall) string {
-	const mostFunctions = 2
 	var functions []string
-	for _, f := range c.Frames[c.Wrappers():] {
-		if name := f.name(); len(functions) < mostFunctions && !slices.Contains(functions, name) {
-			functions = append(functions, name)
-		}
+	for _, at := range c.Named() {
+		functions = append(functions, c.Frames[at].name())
 	}
 	name := RuleMissingSync + ": the " + c.Verb
 	if c.IsInC || functions == nil {
@@ -101,31 +98,51 @@ func MissingSync(c DiskCall) string {
 	return Listed(name)
 }
 
-// Wrappers returns how many of the innermost frames only pass the call on. Many unrelated callers share those. The outermost
-// one does not count if its own package calls it.
-func (c DiskCall) Wrappers() int {
-	count := max(0, slices.IndexFunc(c.Frames, func(f Frame) bool { return !f.isWrapper() }))
-	if count > 0 && c.Frames[count-1].Package == c.Frames[count].Package {
-		return count - 1
+// Named returns the positions of the one or two frames in the name. The first does more than pass the call on, or its own
+// package calls it. The second is the next one outside the writers and file systems, which many unrelated callers share.
+func (c DiskCall) Named() []int {
+	if len(c.Frames) == 0 {
+		return nil
 	}
-	return count
+	first := max(0, slices.IndexFunc(c.Frames, func(f Frame) bool { return !f.passesOn(c.Verb) }))
+	if first > 0 && c.Frames[first-1].Package == c.Frames[first].Package {
+		first--
+	}
+	for at := first + 1; at < len(c.Frames); at++ {
+		f := c.Frames[at]
+		isWrapper := f.passesOn(c.Verb) || f.isOfFile()
+		if !isWrapper && f.name() != c.Frames[first].name() {
+			return []int{first, at}
+		}
+	}
+	return []int{first}
 }
 
-// fileMethods are those of os.File, bufio.Writer and the usual interfaces of file systems.
-var fileMethods = strings.Fields("Write WriteAt WriteString WriteByte WriteFile ReadFrom Flush Sync Close Truncate Create OpenFile " +
-	"Rename Remove RemoveAll Link Mkdir MkdirAll")
+// fileMethods has those of os.File, bufio.Writer and the usual interfaces of file systems, by their verb.
+var fileMethods = map[string][]string{
+	"write":    {"Write", "WriteAt", "WriteString", "WriteByte", "WriteFile", "ReadFrom", "Flush"},
+	"resize":   {"Truncate", "Create", "OpenFile", "WriteFile"},
+	"creation": {"Create", "OpenFile", "WriteFile", "Link", "Mkdir", "MkdirAll"},
+	"rename":   {"Rename"},
+	"removal":  {"Remove", "RemoveAll"},
+}
 
-// isWrapper reports whether a frame has the name of a call of files, or belongs to a writer, a file or a file system.
-func (f Frame) isWrapper() bool {
-	owner, function, _ := strings.Cut(f.name(), ".")
+func (f Frame) passesOn(verb string) bool {
+	_, function, _ := strings.Cut(f.name(), ".")
 	function, _, _ = strings.Cut(function, ".")
-	isOfFile := func(suffix string) bool { return strings.HasSuffix(strings.ToLower(owner), suffix) }
-	return slices.Contains(fileMethods, function) || slices.ContainsFunc([]string{"writer", "file", "fs"}, isOfFile)
+	return slices.Contains(fileMethods[verb], function)
+}
+
+// isOfFile reports whether a frame belongs to a writer, a file or a file system.
+func (f Frame) isOfFile() bool {
+	owner, _, _ := strings.Cut(strings.ToLower(f.name()), ".")
+	return slices.ContainsFunc([]string{"writer", "file", "fs", "fileutil"}, func(suffix string) bool { return strings.HasSuffix(owner, suffix) })
 }
 
 // name keeps the number of a closure, because the handlers of a server are often closures of one function.
 func (f Frame) name() string {
-	for name, closure := range panicstack.Functions([]string{f.Function + "()", ""}, nil) {
+	function := strings.Replace(f.Function, f.Package, strings.ReplaceAll(f.Package, "-", "_"), 1) // Functions cuts at a hyphen
+	for name, closure := range panicstack.Functions([]string{function + "()", ""}, nil) {
 		if strings.HasPrefix(closure, ".func") {
 			return name + closure
 		}

@@ -1,7 +1,7 @@
 // Package names gives each finding its name, knows its names in earlier releases, and decides which stored name means it.
 //
 // A violation has a symptom, whose name is checker.Violation.Identity. If an experiment has found a missing sync, that cause
-// names the finding, so all its symptoms count together. Seed files, shrinking and similar runs follow the symptom.
+// names the finding, so all its symptoms count together. Shrinking and similar runs follow the symptom.
 //
 // If a change renames findings that a release has printed, add a row for that release to [releases], raise [Version], and
 // call [Rename] where the new name is made.

@@ -46,9 +46,11 @@ func TestTheNameOfAMissingSync(t *testing.T) {
 		"":                                  "of N.log",
 		"main.put main.main.func2 main.run": "in main.put, called by main.main.func2",
 		"main.(*Store).Write main.serve":    "in Store.Write, called by main.serve",
-		"a/vfs.(*linuxFile).Write a/record.(*Writer).writePending a/record.(*Writer).Flush a/db.(*session).newManifest a/db.Open": "in session.newManifest, called by db.Open",
+		"a/vfs.(*linuxFile).Write a/record.(*Writer).writePending a/record.(*Writer).Flush a/db.(*session).newManifest a/db.Open": "in Writer.writePending, called by session.newManifest",
 		"a/db.(*Tx).writeMeta a/db.(*Tx).Commit":                                   "in Tx.writeMeta, called by Tx.Commit",
 		"main.(*fileWriter).Write main.(*bufferedWriter).Flush main.save main.run": "in bufferedWriter.Flush, called by main.save",
+		"a/raft.(*Sink).Close main.persist":                                        "in Sink.Close, called by main.persist",
+		"a/go-kv.save main.put":                                                    "in go_kv.save, called by main.put",
 		"C.append_record C.main":                                                   "of N.log in C.append_record, called by C.main",
 	} {
 		call := DiskCall{Verb: "write", Path: "/data/00af12.log", IsInC: strings.HasPrefix(stack, "C.")}

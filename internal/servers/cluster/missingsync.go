@@ -26,9 +26,9 @@ import (
 
 // These bound the experiment with one run.
 const (
-	mostCauses     = 3
+	mostCauses     = 6
 	mostTargets    = 3 // violations of one run for which it looks for a cause
-	mostSyncTrials = 40
+	mostSyncTrials = 80
 	// All trials together have so many steps, or so many times those of the run, whichever is more.
 	trialSteps, trialStepsPerStep = 2_000_000, 12
 	// timeoutsOfATrial is how long a trial goes on after the time of a violation during the faults.
@@ -106,10 +106,11 @@ func (t tried) has(v shown) bool {
 	})
 }
 
-// repeats reports whether a trial has the same violation, about the same operation or server.
+// repeats reports whether a trial has the same violation, about the same operation or server, and not much later.
 func (t tried) repeats(v shown) bool {
 	return slices.ContainsFunc(t.shows, func(o shown) bool {
-		return o.Identity() == v.Identity() && o.Node == v.Node && o.Against.Operations[0] == v.Against.Operations[0]
+		hasSameSubject := o.Node == v.Node && o.Against.Operations[0] == v.Against.Operations[0]
+		return o.Identity() == v.Identity() && hasSameSubject && o.at <= v.until
 	})
 }
 

@@ -108,21 +108,23 @@ func (t *syncTrial) diskCall(c *files.Call) names.DiskCall {
 
 // missingSync describes a call that a power loss has undone.
 func (t *syncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSync {
-	const mostShown = 3
 	call := t.diskCall(c)
 	m := checker.MissingSync{Identity: names.MissingSync(call), Call: call.Verb, Path: c.Path, Needs: "file", Node: uint64(loss.server), At: int64(loss.at)}
 	m.Callers = t.stacks.Stack(c.Caller).Checksum()
 	if c.Verb.ChangesName() {
 		m.Needs = "folder"
 	}
-	frames := t.framesOf(c)[call.Wrappers():]
+	frames, named := t.framesOf(c), call.Named()
 	if len(frames) == 0 {
 		return m
 	}
-	m.Function, m.File, m.Line = frames[0].Name(), path.Base(frames[0].File), frames[0].Line
+	first := frames[named[0]]
+	m.Function, m.File, m.Line = first.Name(), path.Base(first.File), first.Line
 	var shown []string
-	for _, f := range frames[:min(len(frames), mostShown)] {
-		shown = append(shown, f.String())
+	for at, f := range frames {
+		if at == 0 || slices.Contains(named, at) || slices.Contains(named, at-1) {
+			shown = append(shown, f.String())
+		}
 	}
 	m.Stack = strings.Join(shown, ", called by ")
 	return m

@@ -43,7 +43,6 @@ type Call struct {
 	size  int64  // of the file afterwards
 
 	sync       vfs.Ticket // the first one that covers it, or 0
-	beforeSync uint64     // the newest call when that began
 	isFollowed bool       // by a packet of its process
 	isLost     bool
 }
@@ -51,9 +50,8 @@ type Call struct {
 // callLog is a part of FS. It is empty without Config.Caller.
 type callLog struct {
 	count  uint64
-	all    []*Call // since the last power loss
-	unsent int     // the first of them that no packet has followed
-	ended  vfs.Ticket
+	all    []*Call      // since the last power loss
+	unsent int          // the first of them that no packet has followed
 	kept   func([]bool) // during a power loss
 }
 
@@ -96,7 +94,7 @@ func (fs *FS) noteSync(n *inode, s syncing, ticket vfs.Ticket) {
 	}
 	cover := func(c *Call) {
 		if c.sync == 0 {
-			c.sync, c.beforeSync = ticket, fs.calls.count
+			c.sync = ticket
 		}
 	}
 	for i := range fs.journal {
@@ -131,7 +129,6 @@ func (fs *FS) noteSyncOfAll() {
 
 // noteEnd forgets the bytes that a sync has made durable.
 func (fs *FS) noteEnd(s syncing, hasFailed bool) {
-	fs.calls.ended = s.ticket
 	if n := s.file; n != nil && n.calls != nil && !hasFailed {
 		for _, c := range n.calls {
 			if c.sync == s.ticket {
@@ -172,7 +169,7 @@ func (fs *FS) LosePower(cut func(), spare func(*Call) bool) (lost []*Call) {
 	}
 	for i, c := range fs.calls.all {
 		if c.isLost {
-			c.LacksSync = fs.lacksSync(c, fs.calls.all[i+1:])
+			c.LacksSync = c.lacksSync(fs.calls.all[i+1:])
 			lost = append(lost, c)
 		}
 	}
@@ -194,16 +191,16 @@ func (fs *FS) spareNames(kept []bool, isSpared func(*Call) bool) {
 	}
 }
 
-// lacksSync returns Call.LacksSync. A sync is a call's own unless a change from elsewhere came between them, and has survived.
-func (fs *FS) lacksSync(c *Call, later []*Call) bool {
-	switch {
-	case c.sync != 0 && c.sync <= fs.calls.ended:
+// lacksSync returns Call.LacksSync.
+func (c *Call) lacksSync(later []*Call) bool {
+	if c.sync != 0 {
 		return false
-	case c.sync == 0 && (c.isFollowed || c.Verb == Store):
+	}
+	if c.isFollowed || c.Verb == Store {
 		return true
 	}
 	for _, next := range later {
-		if next.life != c.life || c.sync != 0 && next.Number > c.beforeSync {
+		if next.life != c.life {
 			break
 		}
 		isUnreachable := c.Verb.ChangesName() && next.inode == c.inode

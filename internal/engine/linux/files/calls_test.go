@@ -28,7 +28,7 @@ func TestWhichLostCallsLackASync(t *testing.T) {
 		"write a new; kill; send":                 "write /a",
 		"write a new; write b new; sync b":        "write /a lacks",
 		"write a new; begin a; write b old":       "write /a",
-		"write a new; write b old; begin a":       "write /a lacks",
+		"write a new; write b old; begin a":       "write /a",
 		"mv a c; send":                            "rename /c lacks",
 		"rm a; begin /; send":                     "removal /a",
 		"write c new; sync c":                     "creation /c",
