@@ -3,6 +3,7 @@ package files
 // This file tells which calls a power loss undoes, and can spare some of them. Until it spares one, the run stays the same.
 
 import (
+	"cmp"
 	"slices"
 
 	"raftsim/raft/vfs"
@@ -30,20 +31,18 @@ type Call struct {
 	Number uint64 // from 1 on each machine
 	Verb   Verb
 	Caller int    // see Config.Caller
-	Path   string // at the power loss
+	Path   string // of a name at the call, and of bytes at the power loss
 	// LacksSync says that a further sync could have helped: the process has gone on as if the call were durable. Otherwise
 	// its own sync had begun or had failed, or nothing has relied on it yet. A server must survive the loss of such a call.
 	LacksSync bool
 
 	inode *inode
-	slot  slot   // of a change of names
 	life  uint64 // of its process
 	span  disk.Span
 	data  []byte // the end of span; the bytes before it are zeros
 	size  int64  // of the file afterwards
 
 	sync       vfs.Ticket // the first one that covers it, or 0
-	beforeSync uint64     // the newest call when that began
 	isFollowed bool       // by a packet of its process
 	isLost     bool
 }
@@ -51,9 +50,8 @@ type Call struct {
 // callLog is a part of FS. It is empty without Config.Caller.
 type callLog struct {
 	count  uint64
-	all    []*Call // since the last power loss
-	unsent int     // the first of them that no packet has followed
-	ended  vfs.Ticket
+	all    []*Call      // since the last power loss
+	unsent int          // the first of them that no packet has followed
 	kept   func([]bool) // during a power loss
 }
 
@@ -71,11 +69,11 @@ func (fs *FS) noteName(c *change) {
 	switch {
 	case fs.config.Caller == nil:
 	case c.to.dir == nil:
-		c.call = fs.noteCall(Call{Verb: Removal, inode: c.inode, slot: c.from})
+		c.call = fs.noteCall(Call{Verb: Removal, inode: c.inode, Path: c.from.path()})
 	case c.from.dir == nil:
-		c.call = fs.noteCall(Call{Verb: Create, inode: c.inode, slot: c.to})
+		c.call = fs.noteCall(Call{Verb: Create, inode: c.inode, Path: c.to.path()})
 	default:
-		c.call = fs.noteCall(Call{Verb: Rename, inode: c.inode, slot: c.to})
+		c.call = fs.noteCall(Call{Verb: Rename, inode: c.inode, Path: c.to.path()})
 	}
 }
 
@@ -96,7 +94,7 @@ func (fs *FS) noteSync(n *inode, s syncing, ticket vfs.Ticket) {
 	}
 	cover := func(c *Call) {
 		if c.sync == 0 {
-			c.sync, c.beforeSync = ticket, fs.calls.count
+			c.sync = ticket
 		}
 	}
 	for i := range fs.journal {
@@ -131,7 +129,6 @@ func (fs *FS) noteSyncOfAll() {
 
 // noteEnd forgets the bytes that a sync has made durable.
 func (fs *FS) noteEnd(s syncing, hasFailed bool) {
-	fs.calls.ended = s.ticket
 	if n := s.file; n != nil && n.calls != nil && !hasFailed {
 		for _, c := range n.calls {
 			if c.sync == s.ticket {
@@ -153,9 +150,10 @@ func (fs *FS) NoteSent() {
 // LosePower calls cut, which must cut the power of the disk. It returns the calls that this may undo, the oldest first.
 // Those for which spare returns true keep their effect.
 func (fs *FS) LosePower(cut func(), spare func(*Call) bool) (lost []*Call) {
-	paths := fs.paths()
+	paths := map[uint64]string{}
+	fs.Peek(func(p Peeked) { paths[p.Inode] = p.Path })
 	isSpared := func(c *Call) bool {
-		c.isLost, c.Path = true, paths.of(c)
+		c.isLost, c.Path = true, cmp.Or(c.Path, paths[c.inode.number], "a removed file")
 		return spare(c)
 	}
 	var written []fileCopy
@@ -171,7 +169,7 @@ func (fs *FS) LosePower(cut func(), spare func(*Call) bool) (lost []*Call) {
 	}
 	for i, c := range fs.calls.all {
 		if c.isLost {
-			c.LacksSync = fs.lacksSync(c, fs.calls.all[i+1:])
+			c.LacksSync = c.lacksSync(fs.calls.all[i+1:])
 			lost = append(lost, c)
 		}
 	}
@@ -193,16 +191,16 @@ func (fs *FS) spareNames(kept []bool, isSpared func(*Call) bool) {
 	}
 }
 
-// lacksSync returns Call.LacksSync. A sync is a call's own unless a change from elsewhere came between them, and has survived.
-func (fs *FS) lacksSync(c *Call, later []*Call) bool {
-	switch {
-	case c.sync != 0 && c.sync <= fs.calls.ended:
+// lacksSync returns Call.LacksSync.
+func (c *Call) lacksSync(later []*Call) bool {
+	if c.sync != 0 {
 		return false
-	case c.sync == 0 && (c.isFollowed || c.Verb == Store):
+	}
+	if c.isFollowed || c.Verb == Store {
 		return true
 	}
 	for _, next := range later {
-		if next.life != c.life || c.sync != 0 && next.Number > c.beforeSync {
+		if next.life != c.life {
 			break
 		}
 		isUnreachable := c.Verb.ChangesName() && next.inode == c.inode
@@ -213,20 +211,4 @@ func (fs *FS) lacksSync(c *Call, later []*Call) bool {
 	return false
 }
 
-// pathTable has the names that processes see, by the numbers of their inodes.
-type pathTable map[uint64]string
-
-func (fs *FS) paths() pathTable {
-	all := pathTable{fs.root.number: ""}
-	fs.Peek(func(p Peeked) { all[p.Inode] = p.Path })
-	return all
-}
-
-func (all pathTable) of(c *Call) string {
-	if c.slot.dir != nil {
-		return all[c.slot.dir.number] + "/" + c.slot.name
-	} else if path, exists := all[c.inode.number]; exists {
-		return path
-	}
-	return "a removed file"
-}
+func (s slot) path() string { return s.dir.path() + "/" + s.name }
