@@ -52,7 +52,7 @@ func TestTwentyKillsChangeNothing(t *testing.T) {
 		gate := 20 + 2*kill
 		switch kill % 4 {
 		case 0: // while it shrinks, or completes its files
-			p.kill(flags, gate, "found in buggy seed 5", 0)
+			p.kill(flags, gate, "first in buggy seed 5", 0)
 			if h := p.history(); h.Findings[0].Identity != bugTwo || h.Findings[0].Case == nil {
 				t.Fatalf("the printed finding is not in the store: %+v", h.Findings)
 			}

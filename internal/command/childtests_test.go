@@ -229,7 +229,7 @@ func TestTestsStartPrograms(t *testing.T) {
 	const test = "test ./a --workers 1 --shrink 0 "
 	simrun(t, cli.ExitPass, test+"-run Good -count 10", "6 passed")
 	simrun(t, cli.ExitPass, test+"-run GoodStart -v", "[inherited]  /src/a ")
-	simrun(t, cli.ExitViolation, test+"-run GoodPipes -short", "still runs at the limit", "main.sleeps")
+	simrun(t, cli.ExitViolation, test+"-run GoodPipes -short -v", "still runs at the limit", "main.sleeps")
 	for name, part := range map[string]string{
 		"Unknown": "in the child tool: the program makes the system call sethostname",
 		"Broken":  "undefined: missing",

@@ -46,6 +46,7 @@ func outputOf(t *testing.T, program func([]string, io.Writer, io.Writer) int, co
 	var out strings.Builder
 	got := program(strings.Fields(line), &out, &out)
 	text := out.String() + strings.Join(strings.Fields(strings.ReplaceAll(out.String(), "\\\n", "")), " ")
+	text += strings.ReplaceAll(out.String(), "\n  | ", " ") // the message of a test
 	for _, part := range append(parts, "") {
 		if got != code || !strings.Contains(text, part) {
 			t.Fatalf("%s: exit code %d, want %d and %q\n%s", line, got, code, part, &out)

@@ -83,7 +83,7 @@ func TestNativeTests(t *testing.T) {
 	command(t, cli.ExitInconclusive, test+"--run Skips|Order --skip Order", "none  mine/store", "no test ran; 1 skipped")
 	command(t, cli.ExitViolation, test+"--run Machine|Exits", "os.Exit(0)", "FAIL  mine/store")
 	command(t, cli.ExitViolation, test+"--run Stuck|Machine --short --timeout 20m", "store.awaitLeader", "test timed out")
-	command(t, cli.ExitViolation, test+"--run Skips --short", "store.awaitLeader", "still runs at the limit")
+	command(t, cli.ExitViolation, test+"--run Skips --short -v", "store.awaitLeader", "still runs at the limit")
 
 	out := command(t, cli.ExitViolation, test+"--run Order --runs 20", " of 20 seeds fail")
 	failure := regexp.MustCompile(`order a..`).FindStringSubmatch(out)

@@ -180,7 +180,9 @@ func TestExportIsAtTheLossThatMatters(t *testing.T) {
 		p.add("west", kind.Ended, "loses power", "how", "power")
 		p.operation(2, 1, "west", "read", "")
 		r := p.judged([2]uint64{2, 1}, [2]uint64{1, 1})
-		inOrder(t, written(t, explanationOf(t, r), TextOptions{Export: "export", All: true}), want...)
+		e, last := explanationOf(t, r), len(want)-1
+		inOrder(t, written(t, e, TextOptions{}), want[:last]...)
+		inOrder(t, written(t, e, TextOptions{Export: "export", All: true}), want[last])
 	}
 }
 

@@ -92,9 +92,23 @@ func TestInspectionNamesTheOddServer(t *testing.T) {
 		p := lostWrite()
 		p.send("west", "east", "data", 0)
 		differed := p.add("east", kind.Differed, "differs", "since", 500_000_000, "others", []string{"west"}, "odd", odd)
-		text := written(t, explanationOf(t, p.broken(checker.StateMachineSafety, "east", differed)), TextOptions{})
-		if inOrder(t, text, want...); strings.Contains(text, "differs") {
+		e := explanationOf(t, p.broken(checker.StateMachineSafety, "east", differed))
+		inOrder(t, written(t, e, TextOptions{All: true}), want[2])
+		text := written(t, e, TextOptions{})
+		if inOrder(t, text, want[:2]...); strings.Contains(text, "differs") {
 			t.Error("the violation has the words of that event already:\n", text)
+		}
+	}
+}
+
+func TestRepetitionsAreOnlyInTheWholeText(t *testing.T) {
+	e := explanationOf(t, lostWrite().judged([2]uint64{2, 4}))
+	for _, all := range []bool{false, true} {
+		text := written(t, e, TextOptions{All: all, View: "view", Follow: "follow", Export: "export"})
+		for part, want := range map[string]bool{"What was promised": all, "Which step": all, "Follow another": all, "Get the whole": all, "--trace": !all} {
+			if strings.Contains(text, part) != want {
+				t.Errorf("all is %v: %q in\n%s", all, part, text)
+			}
 		}
 	}
 }

@@ -143,7 +143,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	}
 	e.writeElections(p)
 	p.list("Who waits for whom", e.Waits)
-	if !isBrief || standstill || len(e.Servers) > 1 && e.Violation.MissingSync.Identity == "" {
+	if !isBrief || standstill || e.Violation.MissingSync.Identity == "" {
 		e.writeServers(p)
 	}
 	p.list("The errors that clients got", e.Errors)

@@ -7,8 +7,8 @@
 //	$ cd scenarios/etcdraft
 //	$ go run ./simrun campaign mixed \
 //	    --seeds 1-20
-//	LIVE/no-leader, first in mixed seed 3
-//	... no leader 10s after all faults ended.
+//	found in mixed seed 3: LIVE/no-leader
+//	... no leader 10s after all faults ended
 //
 // "cd" names the folder of all later commands, from the root of the repository; one that begins with ".." goes up from
 // the last folder. The command must print the words of the result in this order. Spaces and line ends do not count.
@@ -63,7 +63,9 @@ func parse(text string) (p page) {
 		switch {
 		case strings.HasPrefix(code, "```"):
 			p.stray = append(p.stray, fmt.Sprintf("%d: a fence: indent commands by four spaces instead", i+1))
-		case !indented || code == "":
+		case code == "": // a result can have empty lines
+			continued = false
+		case !indented:
 			open, continued = false, false
 		case continued:
 			last := &p.commands[len(p.commands)-1]
@@ -90,7 +92,7 @@ func parse(text string) (p page) {
 }
 
 // progress matches the lines that depend on the speed of the machine. The first worker to see a test fail announces it.
-var progress = regexp.MustCompile(`(?m)^(([\d.]+[hms]+/?)+: |found \S+  seed \d).*\n`)
+var progress = regexp.MustCompile(`(?m)^(([\d.]+[hms]+/?)+: |found \S+  seed \d|.*, for \w+ now$).*\n`)
 
 func withoutProgress(text string) string { return progress.ReplaceAllString(text, "") }
 

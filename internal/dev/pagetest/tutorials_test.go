@@ -13,7 +13,7 @@ import (
 var (
 	// shownFile matches the name of a file in a sentence, and the block below it that has its content.
 	shownFile = regexp.MustCompile("`([a-z]+\\.(?:jsonl|edn|seed))`.*:\n\n((?:    .*\n|\n)+)")
-	// emptyLineOfBlock would end a stated result.
+	// emptyLineOfBlock may stand for lines that the page leaves out.
 	emptyLineOfBlock = regexp.MustCompile(`(?m)^(    .*\n)\n(    )`)
 )
 

@@ -4,6 +4,7 @@ package bugreport
 
 import (
 	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -44,6 +45,14 @@ func TestTextStaysText(t *testing.T) {
 		t.Errorf("the command prints %q, %v", out, err)
 	}
 	mustHave(t, files, "````sh\n", "````text\n"+oddText+"\n\nmain.f()\n````\n", "```` it's $(echo x) ``` ````", `\# \<b\>`)
+}
+
+func TestThePageBeginsWithTheHarm(t *testing.T) {
+	page := string(filesOf(false, func(*record.Writer) {})[FirstPage])
+	heads := regexp.MustCompile(`(?m)^## .*`).FindAllString(page, 3)
+	if got := strings.Join(heads, " "); got != "## Seen ## Steps ## Versions" {
+		t.Error(got)
+	}
 }
 
 func TestFaultsAreActions(t *testing.T) {

@@ -37,7 +37,7 @@ type step struct {
 // namedRunOnly returns the arguments of a campaign that makes only the run whose violation the page
 // shows. If the page shows anything else, it returns the arguments as they are.
 func (s step) namedRunOnly() []string {
-	named := regexp.MustCompile(`^\n.+, first in (\S+) seed (\d+)(\n  .*)*\s*$`).FindStringSubmatch(strings.Join(s.parts, ""))
+	named := regexp.MustCompile(`^\nfound in (\S+) seed (\d+): .+(\n  .*)*\s*$`).FindStringSubmatch(strings.Join(s.parts, ""))
 	seeds := slices.Index(s.args, "--seeds")
 	if named == nil || seeds < 0 {
 		return s.args
