@@ -33,7 +33,7 @@ func TestDeadlocksAndLeaks(t *testing.T) {
 		"CycleAfterwards":  {"TestCycleAfterwards: deadlock: ", "which closes the cycle"},
 	} {
 		out := simrun(t, cli.ExitViolation, oneSeed+"-run "+test, parts...)
-		if strings.Contains(out, ": panic: test timed out") {
+		if regexp.MustCompile(`[:|] panic: test timed out`).MatchString(out) {
 			t.Errorf("%s lasts until its timeout:\n%s", test, out)
 		}
 	}
