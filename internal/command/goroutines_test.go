@@ -5,7 +5,6 @@ package command
 import (
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
 	"raftsim/cmd/simrun/cli"

@@ -36,7 +36,7 @@ func (a *app) writeMorningText(m *nightreport.Report, o *nightreport.Outline) er
 	if len(m.Causes) > 0 {
 		s.Next = a.again([]string{"out"}, campaign.Quoted(sim.Printable(m.Causes[0].Findings[0])))
 	}
-	s.Next = folded(s.Next)
+	s.Next = a.folded(s.Next)
 	if w.Len() > 0 {
 		fmt.Fprintln(w)
 	}

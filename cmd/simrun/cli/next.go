@@ -110,7 +110,10 @@ func shellWord(word string) string {
 	return strings.TrimSuffix(word, rest) + campaign.Quoted(rest)
 }
 
-// folded breaks a long next command into lines.
-func folded(command string) string {
+// folded breaks a long next command into lines. That of a pass stays one line, like the command that it repeats.
+func (a *app) folded(command string) string {
+	if a.code == ExitPass {
+		return command
+	}
 	return strings.TrimPrefix(foldCommand(summary.NextTitle, "    ", command), summary.NextTitle)
 }

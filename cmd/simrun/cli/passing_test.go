@@ -113,7 +113,7 @@ const (
 func TestRareLinesOfTheFirstRun(t *testing.T) {
 	const rare = "skips a block (1 time here, in 0 passing runs)"
 	cat := withLogs(t, 1, nil)
-	out := says(t, cat, ExitViolation, "shrunk to", loggingCampaign)
+	out := says(t, cat, ExitViolation, "-small.seed", loggingCampaign)
 	out += says(t, cat, ExitPass, "after:", "shrink "+loggingFile)
 	out += says(t, cat, ExitPass, rare, "explain "+loggingFile)
 	if strings.Contains(out, "differs from") || strings.Count(out, " here, in ") != 1 {

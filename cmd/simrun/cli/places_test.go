@@ -61,7 +61,7 @@ func TestFindingsByScenario(t *testing.T) {
 	}
 	all := []string{"often", "seldom", "calm"}
 
-	const lines = "ES/term-went-back in 4 of 9 runs\n  often: 3 of 3 runs, first seed 2\n  seldom: 1 of 3 runs, first seed 3\n"
+	const lines = "ES/term-went-back in 4 of 9 runs\n  seen on n1: term 0 after term 1\n  often: 3 of 3 runs, first seed 2\n  seldom: 1 of 3 runs, first seed 3\n"
 	if text := report("text", all...); !strings.Contains(text, lines) {
 		t.Errorf("text:\n%s\nwant\n%s", text, lines)
 	}

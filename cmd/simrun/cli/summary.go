@@ -72,7 +72,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 // summaryOf returns the summary of a campaign, without its notes.
 func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary {
 	sum := &summary.Summary{
-		Subject: a.tested(s.Scenarios...), Evidence: evidenceOf(s), SelfCheck: f.control, Next: folded(a.nextCommand(s, f)),
+		Subject: a.tested(s.Scenarios...), Evidence: evidenceOf(s), SelfCheck: f.control, Next: a.folded(a.nextCommand(s, f)),
 		Verdict: a.verdictLines(a.campaignWords(s, f)), Passed: a.code == ExitPass, Failed: s.Verdicts[scenarios.Violation] > 0,
 		Origin: a.originWords(s.Scenarios...), Verbose: !a.isBrief(),
 	}
