@@ -44,6 +44,9 @@ type page struct {
 // inline matches a command within a sentence.
 var inline = regexp.MustCompile("`(\\$ |go\\s+(run|test|build|tool)\\s|simrun\\S*\\s)[^`]*`")
 
+// bare matches a command that lacks its "$ ".
+var bare = regexp.MustCompile(`^    (go (run|test|build|tool|install)|simrun|simrun-hosted) `)
+
 // listing matches a fence with its language and its text.
 var listing = regexp.MustCompile("(?ms)^```(go|toml|txtar)\r?\n(.*?)^```")
 
@@ -78,7 +81,7 @@ func parse(text string) (p page) {
 		case isCommand:
 			typed, continued = strings.CutSuffix(typed, `\`)
 			p.commands, open = append(p.commands, command{line: i + 1, folder: folder, text: typed}), true
-		case open:
+		case open && !bare.MatchString(line):
 			p.commands[len(p.commands)-1].result += code + "\n"
 		default:
 			p.stray = append(p.stray, fmt.Sprintf("%d: %q: begin a command with \"$ \"", i+1, code))

@@ -40,7 +40,7 @@ func TestCdGoesUp(t *testing.T) {
 }
 
 func TestCompare(t *testing.T) {
-	const output = "first in mixed seed 31\n  no leader\n  after 10s\n"
+	const output = "first in mixed seed 31\n2.5s: 3/5 runs\n  no leader\n  after 10s\n"
 	for result, want := range map[string]bool{
 		"seed 31 no leader":        true,
 		"first ... 31\n...\n10s":   true,
