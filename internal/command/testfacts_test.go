@@ -34,7 +34,7 @@ func failingCallNamesTheFailure(t *testing.T) {
 
 func limitsAreOneEntry(t *testing.T) {
 	const skip = "^TestRefusedFails$|^TestRefusedPanics$|^TestRefusedAlike$"
-	out := simrun(t, cli.ExitViolation, sorted+"-count 10 -run Refused", "3 tests failed in each seed", "did not find sh", "-skip '"+skip+"'", "(2 distinct failures)")
+	out := simrun(t, cli.ExitViolation, sorted+"-count 10 -run Refused", "3 tests failed in each seed", "did not find sh", "| panic: exec", "-skip '"+skip+"'", "(2 distinct failures)")
 	if crash := strings.Index(out, "exits\nTestRefusedAndFlaky"); crash < 0 || crash > strings.Index(out, "the simulator lacks") {
 		t.Error(out)
 	}

@@ -167,7 +167,7 @@ func (j *judge) endBare(next Line) {
 	}
 	j.bare = nil
 	f := failure{rule: ruleFailed, test: call.test, text: "it fails without a message", former: call.test, began: call.next, order: call.order}
-	if said := call.said; said != "" { // a helper may print in place of t.Error
+	if said := cmp.Or(call.said, call.around); said != "" { // a helper may print in place of t.Error
 		f.text = "it fails after: " + strings.Join(strings.Fields(said), " ")
 	}
 	f.message = cmp.Or(call.message, fmt.Sprintf("%s:%d: %s", call.at.file, call.at.line, f.text))

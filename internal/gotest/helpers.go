@@ -63,7 +63,7 @@ func (others otherPackages) testCode(helpers map[string]bool) (files []native.Fi
 // helperFolders returns the packages that the tests import, directly or not. It leaves out the code under test: the package
 // itself, the top package of its module, the module's programs, and all that these import.
 func (s *System) helperFolders(others otherPackages) map[string]bool {
-	imports := s.importGraph(others, func(folder string) bool { return folder == s.module.tested })
+	imports := s.importGraph(others, func(file, _ string) bool { return path.Dir(file) == s.module.tested })
 	helpers := imports.from(theTests)
 	for folder := range imports.from(theCode) {
 		delete(helpers, folder)
@@ -80,10 +80,10 @@ func (g importGraph) from(folders ...string) map[string]bool {
 	return reach(func(folder string) []string { return g[folder] }, folders...)
 }
 
-// importGraph counts a file that imports package testing among the tests, if its folder may have helpers.
-func (s *System) importGraph(others otherPackages, mayHelp func(folder string) bool) importGraph {
+// importGraph asks isForTests about each import of a file that also imports package testing.
+func (s *System) importGraph(others otherPackages, isForTests func(file, imported string) bool) importGraph {
 	imports := importGraph{theCode: {moduleTop, s.module.tested}}
-	add := func(from string, paths []string) {
+	add := func(from string, paths ...string) {
 		for _, imported := range paths {
 			if folder := path.Join(otherModules, imported); others[folder].Dir != "" {
 				imports[from] = append(imports[from], folder)
@@ -93,7 +93,7 @@ func (s *System) importGraph(others otherPackages, mayHelp func(folder string) b
 		}
 	}
 	for folder, d := range others {
-		add(folder, d.Imports)
+		add(folder, d.Imports...)
 	}
 	for _, f := range s.module.files {
 		from := path.Dir(f.Name)
@@ -102,12 +102,17 @@ func (s *System) importGraph(others otherPackages, mayHelp func(folder string) b
 			continue
 		}
 		paths := importsOf(f.Content)
-		if isTest || mayHelp(from) && slices.Contains(paths, "testing") {
-			from = theTests
-		} else if mainPackage.Match(f.Content) {
+		mayHelp := slices.Contains(paths, "testing")
+		if !isTest && mainPackage.Match(f.Content) {
 			imports[theCode] = append(imports[theCode], from)
 		}
-		add(from, paths)
+		for _, imported := range paths {
+			if isTest || mayHelp && isForTests(f.Name, imported) {
+				add(theTests, imported)
+			} else {
+				add(from, imported)
+			}
+		}
 	}
 	return imports
 }

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"raftsim/checker"
@@ -51,6 +52,11 @@ type limitationSubject struct {
 	step uint64
 }
 
+// isIn reports whether the text of an error names a path, a host or a program. Package exec quotes that.
+func (s limitationSubject) isIn(text string) bool {
+	return strings.Contains(text, strconv.Quote(s.name)) || strings.ContainsAny(s.name, "./") && len(s.name) > 1 && strings.Contains(text, s.name)
+}
+
 // setUpKernel gives the machine of a run its revision and its user, and listens for limitations.
 func (w *world) setUpKernel(a *native.Alone) {
 	w.limitations, w.refused = limitations{}, evidence.Counts{}
@@ -82,7 +88,7 @@ func (w *world) noteLimitation(l linux.Limitation) {
 }
 
 // limitationsOf returns checker.Violation.Limitations for a violation of the current start, and the lines of it that are
-// refusals. A limitation outside its test counts only if the failure names the subject.
+// refusals. A limitation outside its test, or a missing file, is one only if the failure names the subject.
 func (w *world) limitationsOf(v checker.Violation) (text string, refusals []string) {
 	test := v.Test
 	isMeant := func(other string) bool {
@@ -91,13 +97,21 @@ func (w *world) limitationsOf(v checker.Violation) (text string, refusals []stri
 		}
 		return other == test || isInside(test, other) || isInside(other, test)
 	}
-	words := strings.FieldsFunc(v.Parts.Failure, func(r rune) bool { return strings.ContainsRune(` ":,`, r) })
 	var byKind [linux.LimitationKinds][]string
+	var isRefusal [linux.LimitationKinds]bool
 	for key, subjects := range w.limitations {
+		isOfSetup := key.test == "" && slices.Contains([]linux.LimitationKind{linux.NoProgram, linux.NoService, linux.NoDNS}, key.kind)
+		isMostlyHarmless := slices.Contains([]linux.LimitationKind{linux.IgnoredOption, linux.IgnoredCall, linux.NoFile}, key.kind)
 		for _, s := range subjects {
-			isBefore := key.start == w.agenda.starts && s.step <= v.Step
-			if isBefore && (isMeant(key.test) || slices.Contains(words, s.name)) {
+			if key.start != w.agenda.starts || s.step > v.Step {
+				continue
+			}
+			isNamed := s.isIn(v.Parts.Failure)
+			if isNamed || isOfSetup || isMeant(key.test) {
 				byKind[key.kind] = append(byKind[key.kind], sim.Printable(s.name))
+			}
+			if isNamed || isMeant(key.test) && !isMostlyHarmless {
+				isRefusal[key.kind] = true
 			}
 		}
 	}
@@ -108,10 +122,10 @@ func (w *world) limitationsOf(v checker.Violation) (text string, refusals []stri
 		slices.Sort(names)
 		kind, names := linux.LimitationKind(i), slices.Compact(names)
 		line := fmt.Sprintf(limitationTexts[kind], strings.Join(names[:min(len(names), mostSubjects)], ", "))
-		if kind != linux.IgnoredOption && kind != linux.IgnoredCall {
+		if isRefusal[kind] {
 			refusals = append(refusals, line)
 		}
-		if kind == linux.NoProgram && test != "" {
+		if kind == linux.NoProgram && isRefusal[kind] && test != "" {
 			line += w.adviceToSkip([]string{test})
 		}
 		text += line + "\n"

@@ -47,7 +47,7 @@ func (l *live) follow(running []string) {
 const mostNameBytes = 200
 
 func (l *live) failed(v checker.Violation) {
-	if l.listener != nil {
+	if l.listener != nil && v.Limitations == "" { // only experiments tell whether that is the user's failure
 		l.listener.Failed(v)
 	}
 }

@@ -44,7 +44,9 @@ func (j *judge) beginMessage(l Line) {
 // addToMessage reports whether a line belongs to a failing call.
 func (j *judge) addToMessage(l Line) (belongs bool) {
 	if m := j.message; m != nil {
-		switch isFirst := len(m.next) == 0; {
+		switch isFirst, writing := len(m.next) == 0, j.callBy(l.by); {
+		case isFirst && writing != nil && writing != m && logged.MatchString(l.Text): // an entry for that call must not cover this one
+			j.endMessage()
 		case isFirst && l.Test == m.test && logged.MatchString(l.Text), !isFirst && strings.HasPrefix(l.Text, continued):
 			m.next = append(m.next, l.Text)
 		case !isFirst, l.Action == "fail":

@@ -77,6 +77,9 @@ const longestLine = 1 << 20
 
 // Write implements io.Writer. A test may leave a line open, so a frame begins a new one, too.
 func (l *Lines) Write(b []byte) (int, error) {
+	if len(l.rest) > 0 && l.by != l.restBy && logged.Match(b) { // another goroutine has left its line open
+		l.Flush()
+	}
 	for rest := b; len(rest) > 0; {
 		if len(l.rest) == 0 {
 			l.restBy = l.by

@@ -6,9 +6,7 @@ package gotest
 // program can reach it without a testing.T.
 
 import (
-	"go/ast"
-	"go/parser"
-	"go/token"
+	"cmp"
 	"maps"
 	"path"
 	"slices"
@@ -46,14 +44,16 @@ func (s *System) findTestCode() testCode {
 }
 
 func (s *System) testCodeWith(others otherPackages) testCode {
-	imports := s.importGraph(others, func(string) bool { return true })
-	used, sources := imports.from(theTests, s.module.tested), map[string][]native.File{}
-	for _, f := range slices.Concat(s.module.files, others.testCode(setOf(imports[theTests]))) {
-		if path.Ext(f.Name) == ".go" && !strings.HasSuffix(f.Name, "_test.go") {
-			sources[path.Dir(f.Name)] = append(sources[path.Dir(f.Name)], f)
-		}
-	}
-	code, tested := testCode{Packages: map[string]bool{}, Lines: map[string][]lineRange{}}, imports.from(s.subjects(others, used, sources)...)
+	local := foldersOf(s.module.files)
+	imports := s.importGraph(others, func(file, imported string) bool {
+		folder := local[path.Dir(file)]
+		return folder == nil || folder.read().importsForTests(path.Base(file), imported)
+	})
+	used := imports.from(theTests, s.module.tested)
+	tested := imports.from(s.subjects(others, used, local)...)
+	folders := foldersOf(others.testCode(s.helperFolders(others)))
+	maps.Copy(folders, local)
+	code := testCode{Packages: map[string]bool{}, Lines: map[string][]lineRange{}}
 	for folder := range used {
 		importPath, isOther := strings.CutPrefix(folder, otherModules+"/")
 		if !isOther {
@@ -63,7 +63,7 @@ func (s *System) testCodeWith(others otherPackages) testCode {
 			code.Packages[importPath] = true
 			continue
 		}
-		for _, d := range readPackage(sources[folder]).onlyForTests() {
+		for _, d := range folders[folder].read().forTests {
 			name := importPath + "/" + d.file
 			code.Lines[name] = append(code.Lines[name], d.lines)
 		}
@@ -72,17 +72,16 @@ func (s *System) testCodeWith(others otherPackages) testCode {
 }
 
 // subjects returns the folders that may have the code under test, apart from what they import. used has those in the build.
-// If the tested package has no code of its own, its tests are about a package that they import.
-func (s *System) subjects(others otherPackages, used map[string]bool, sources map[string][]native.File) []string {
-	own := readPackage(sources[s.module.tested])
-	hasOwnCode := len(own) > len(own.onlyForTests())
+// If the tested package has no function of its own, its tests are about a package that they import.
+func (s *System) subjects(others otherPackages, used map[string]bool, local map[string]*sourceFolder) []string {
+	hasOwnCode := local[s.module.tested].read().offered.functions() > 0
 	all, hasLocalCode := []string{theCode}, hasOwnCode
-	for folder := range sources {
-		_, isOther := others[folder]
-		mayBeHelper := used[folder] && hasOwnCode
-		if !isOther && !mayBeHelper {
-			all = append(all, folder)
-			hasLocalCode = hasLocalCode || used[folder] && folder != s.module.tested
+	for name, folder := range local {
+		isPublic := !strings.Contains(name+"/", "/internal/") // other modules can import it
+		isProduct := isPublic && (folder.hasTests || !used[name]) || used[name] && !hasOwnCode
+		if isProduct && !folder.mostlyNeedsTests() {
+			all = append(all, name)
+			hasLocalCode = hasLocalCode || used[name] && name != s.module.tested
 		}
 	}
 	for folder, d := range others {
@@ -96,108 +95,44 @@ func (s *System) subjects(others otherPackages, used map[string]bool, sources ma
 	return all
 }
 
-// definition is a function, a method, a type or a variable of a package. Names are not resolved, so it may use too much.
-type definition struct {
-	name, receiver string
-	file           string
-	lines          lineRange
-	uses           []string // a selector begins with a dot
-	needsTest      bool
+// sourceFolder is a package.
+type sourceFolder struct {
+	files       []native.File // without its tests
+	hasTests    bool
+	definitions *sortedDefinitions // nil before read
 }
 
-type definitions []definition
-
-func readPackage(files []native.File) (all definitions) {
+// foldersOf leaves out the folders that the go command does not count among the packages of a module.
+func foldersOf(files []native.File) map[string]*sourceFolder {
+	all := map[string]*sourceFolder{}
 	for _, f := range files {
-		positions := token.NewFileSet()
-		file, err := parser.ParseFile(positions, "", f.Content, parser.SkipObjectResolution)
-		if err != nil { // so the build leaves it out
+		if path.Ext(f.Name) != ".go" || strings.Contains(f.Name, "/vendor/") || strings.Contains(f.Name, "/testdata/") {
 			continue
 		}
-		add := func(name, receiver string, node ast.Node) {
-			d := definition{name: name, receiver: receiver, file: path.Base(f.Name)}
-			d.lines = lineRange{First: positions.Position(node.Pos()).Line, Last: positions.Position(node.End()).Line}
-			ast.Inspect(node, d.note)
-			all = append(all, d)
+		folder := cmp.Or(all[path.Dir(f.Name)], new(sourceFolder))
+		all[path.Dir(f.Name)] = folder
+		if strings.HasSuffix(f.Name, "_test.go") {
+			folder.hasTests = true
+		} else {
+			folder.files = append(folder.files, f)
 		}
-		ast.Inspect(file, func(node ast.Node) (looksInside bool) {
-			switch n := node.(type) {
-			case *ast.FuncDecl:
-				add(n.Name.Name, receiverOf(n), n)
-			case *ast.TypeSpec:
-				add(n.Name.Name, "", n)
-			case *ast.ValueSpec:
-				for _, name := range n.Names {
-					add(name.Name, "", n)
-				}
-			default:
-				return true
-			}
-			return false
-		})
 	}
 	return all
 }
 
-func receiverOf(f *ast.FuncDecl) string {
-	if f.Recv != nil && len(f.Recv.List) > 0 {
-		for node := range ast.Preorder(f.Recv.List[0].Type) {
-			if name, ok := node.(*ast.Ident); ok {
-				return name.Name
-			}
-		}
+// read parses the files once. f may be nil.
+func (f *sourceFolder) read() *sortedDefinitions {
+	if f == nil {
+		return new(sortedDefinitions)
 	}
-	return ""
+	if f.definitions == nil {
+		f.definitions = readPackage(f.files).sorted()
+	}
+	return f.definitions
 }
 
-// note takes a node of a definition. A library of assertions has its own interface for a testing.T, and calls its Helper.
-func (d *definition) note(node ast.Node) (looksInside bool) {
-	switch n := node.(type) {
-	case *ast.Ident:
-		d.uses = append(d.uses, n.Name)
-	case *ast.ExprStmt:
-		if call, ok := n.X.(*ast.CallExpr); ok && len(call.Args) == 0 {
-			method, isMethod := call.Fun.(*ast.SelectorExpr)
-			d.needsTest = d.needsTest || isMethod && method.Sel.Name == "Helper"
-		}
-	case *ast.Field: // its name uses nothing
-		ast.Inspect(n.Type, d.note)
-		return false
-	case *ast.SelectorExpr:
-		if pkg, ok := n.X.(*ast.Ident); ok && pkg.Name == "testing" {
-			d.needsTest = d.needsTest || slices.Contains([]string{"T", "TB", "B", "F", "M"}, n.Sel.Name)
-		}
-		d.uses = append(d.uses, "."+n.Sel.Name)
-		ast.Inspect(n.X, d.note)
-		return false
-	}
-	return true
-}
-
-// isReached reports whether a program can use a definition, if it uses these names.
-func (d *definition) isReached(used map[string]bool) bool {
-	isOffered := token.IsExported(d.name) && !d.needsTest
-	if d.receiver != "" {
-		return used[d.receiver] && (isOffered || used["."+d.name])
-	}
-	return isOffered || used[d.name] || d.name == "main" || d.name == "init"
-}
-
-// onlyForTests returns the definitions that no program can use. If that would be all, and none needs a test, they are the code under test.
-func (all definitions) onlyForTests() definitions {
-	rest, used := slices.Clone(all), map[string]bool{}
-	for before := 0; len(rest) != before; {
-		before = len(rest)
-		rest = slices.DeleteFunc(rest, func(d definition) bool {
-			if !d.isReached(used) {
-				return false
-			}
-			maps.Copy(used, setOf(d.uses))
-			return true
-		})
-	}
-	if len(rest) == len(all) && !slices.ContainsFunc(all, func(d definition) bool { return d.needsTest }) {
-		return nil
-	}
-	return rest
+// mostlyNeedsTests tells a package of helpers from a library that offers a few.
+func (f *sourceFolder) mostlyNeedsTests() bool {
+	importsTesting := func(file native.File) bool { return slices.Contains(importsOf(file.Content), "testing") }
+	return slices.ContainsFunc(f.files, importsTesting) && f.read().forTests.functions() >= f.read().offered.functions()
 }

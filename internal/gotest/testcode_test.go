@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"path"
 	"strings"
 	"testing"
 
@@ -19,20 +20,30 @@ func (s *Server) Run() { s.tick(); retry(s.cluster) } // none
 func (s *Server) tick() {} // none
 func (s *Server) settle() {} // a e2e`,
 		"a/testing.go": `package a
-import "testing"
+import ("testing"; "m/internal/backoff")
+var _ = register(hook)
+func hook() {} // none
+func Log() { logger.Helper() } // none
 type cluster struct{ t *testing.T }
 func MakeCluster(t *testing.T) *cluster { poll(); retry() } // a e2e
 func (c *cluster) Wait() {} // a e2e
 func (s *Server) MustRun(t testing.TB) {} // a e2e
 func poll() {} // a e2e
 func retry() {} // none
-func Serve() { testing.Testing() } // none`,
-		"a/a_test.go":     `package a; import ("m/rig"; "m/client"; "other.org/eventually")`,
-		"e2e/e2e_test.go": `package e2e; import ("m/a"; "m/rig"; "other.org/eventually")`,
-		"testbed/bed.go":  "package testbed\nfunc Start() {} // none",
-		"rig/rig.go":      "package rig\nfunc Wait() {} // a\nfunc Must(t T) { t.Helper() } // a e2e",
-		"client/c.go":     "package client\nfunc Get() {} // none",
-		"proxy/p.go":      `package proxy; import "m/client"`,
+func Serve() { testing.Testing(); backoff.Wait() } // none`,
+		"a/a_test.go":           `package a; import ("m/rig"; "m/client"; "m/sdk"; "m/must"; "other.org/eventually")`,
+		"e2e/e2e_test.go":       `package e2e; import ("m/a"; "m/rig"; "m/must"; "other.org/eventually")`,
+		"testbed/bed.go":        "package testbed\nfunc Start() {} // none",
+		"rig/rig.go":            "package rig\nfunc Wait() {} // a",
+		"must/must.go":          "package must; import \"testing\"\nfunc Wait() {} // a e2e\nfunc Be(t *testing.T) {}",
+		"e2e/sizes.go":          "package e2e; const Size = 4",
+		"sdk/sdk.go":            "package sdk\nfunc Get() {} // none",
+		"sdk/sdk_test.go":       "package sdk",
+		"internal/backoff/b.go": "package backoff\nfunc Wait() {} // none",
+		"internal/other/o.go":   `package other; import "m/rig"`,
+		"vendor/x/x.go":         `package x; import "other.org/eventually"`,
+		"client/c.go":           "package client\nfunc Get() {} // none",
+		"proxy/p.go":            `package proxy; import "m/client"`,
 	}
 	released := build.Dependency{Dir: "absent", Module: build.Module{Path: "other.org", Version: "v1.0.0"}}
 	for _, tested := range []string{"a", "e2e"} {
@@ -46,7 +57,7 @@ func Serve() { testing.Testing() } // none`,
 			t.Errorf("for %s: %v", tested, code.Packages)
 		}
 		for name, text := range module {
-			folder, _, _ := strings.Cut(name, "/")
+			folder := path.Dir(name)
 			for i, line := range strings.Split(text, "\n") {
 				_, packages, isLabelled := strings.Cut(line, "// ")
 				isTested := s.isTested(native.Call{Package: "m/" + folder, Frame: symbols.Frame{File: "m/" + name, Line: i + 1}})

@@ -266,7 +266,7 @@ func (c *collector) hurry(now time.Time) {
 func (c *collector) keepEarly(f found) {
 	kept := slices.Concat(c.summary.Findings, c.early)
 	isKept := slices.ContainsFunc(kept, func(k Finding) bool { return k.Identity == f.Identity })
-	if c.keeper != nil && !isKept && !c.team.config.isSurplus(f.Finding, kept) {
+	if c.keeper != nil && !isKept && !c.team.config.isSurplus(f.Finding, f.rivalsAmong(kept)) {
 		c.early = append(c.early, f.Finding)
 		c.queue = append(c.queue, f)
 	}
@@ -449,7 +449,7 @@ func (c *collector) countFinding(f found) {
 		return
 	}
 	s.LastNew = s.Runs
-	if c.team.config.isSurplus(f.Finding, s.Findings) {
+	if c.team.config.isSurplus(f.Finding, f.rivalsAmong(s.Findings)) {
 		s.Surplus = append(s.Surplus, f.Finding)
 		return
 	}

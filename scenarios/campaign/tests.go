@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -74,6 +76,18 @@ func (c *Config) isSurplus(f Finding, kept []Finding) bool {
 		}
 	}
 	return ofRule >= max(MaxFindingsOfARule, system.FindingsOfARule) || ofCause >= MaxFindingsOfARule
+}
+
+// rivalsAmong keeps the failures after refusals of the simulator from using up the room of another one.
+func (f found) rivalsAmong(kept []Finding) []Finding {
+	refused := f.result.Evidence.RefusedIn(1)
+	isRefused := func(k Finding) bool {
+		return slices.ContainsFunc(refused, func(t evidence.RefusedTest) bool { return t.Finding == names.Listed(k.Identity) })
+	}
+	if isRefused(f.Finding) {
+		return kept
+	}
+	return slices.DeleteFunc(slices.Clone(kept), isRefused)
 }
 
 func (f Finding) sharesCause(other Finding) bool { return f.Cause != "" && f.Cause == other.Cause }

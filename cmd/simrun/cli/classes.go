@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
 	"raftsim/scenarios/campaign"
@@ -117,7 +116,7 @@ func (e entry) writeFailure(w io.Writer) {
 func unlisted(s *campaign.Summary) []campaign.Finding {
 	entries, refused := entriesOf(s), refusedTests(s)
 	return slices.DeleteFunc(slices.Clone(s.Surplus), func(f campaign.Finding) bool {
-		isRefused := slices.ContainsFunc(refused, func(t evidence.RefusedTest) bool { return t.Finding == names.Listed(f.Identity) })
+		isRefused := slices.ContainsFunc(refused, func(t refusedTest) bool { return t.Finding == names.Listed(f.Identity) })
 		return slices.ContainsFunc(entries, func(e entry) bool {
 			if e.isOfLimits() {
 				return isRefused

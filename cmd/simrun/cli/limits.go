@@ -5,6 +5,7 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -18,8 +19,13 @@ import (
 
 func (e entry) isOfLimits() bool { return e.Diagnosis.Class == summary.Limit }
 
+type refusedTest struct {
+	evidence.RefusedTest
+	scenario string
+}
+
 // refusedTests returns the failures of that entry. One finding can have several tests, and a surplus one has no class.
-func refusedTests(s *campaign.Summary) (all []evidence.RefusedTest) {
+func refusedTests(s *campaign.Summary) (all []refusedTest) {
 	isMeant := map[string]bool{}
 	for _, f := range s.Surplus {
 		isMeant[names.Listed(f.Identity)] = true
@@ -27,39 +33,62 @@ func refusedTests(s *campaign.Summary) (all []evidence.RefusedTest) {
 	for _, k := range s.Kept {
 		if d := k.Diagnosis; d.Class == summary.Limit {
 			isMeant[names.Listed(k.Identity)] = true
-			all = append(all, evidence.RefusedTest{Test: d.Test, Finding: names.Listed(k.Identity), Refusal: d.Reason})
+			t := evidence.RefusedTest{Test: d.Test, Finding: names.Listed(k.Identity), Refusal: d.Reason}
+			all = append(all, refusedTest{RefusedTest: t, scenario: k.Scenario})
 		}
 	}
 	for i := range s.Totals {
 		totals := &s.Totals[i]
-		all = append(all, totals.Evidence.RefusedIn(totals.Runs-totals.SecondRuns)...)
+		for _, t := range totals.Evidence.RefusedIn(totals.Runs - totals.SecondRuns) {
+			all = append(all, refusedTest{RefusedTest: t, scenario: s.Scenarios[i]})
+		}
 	}
-	return slices.DeleteFunc(all, func(t evidence.RefusedTest) bool { return !isMeant[t.Finding] })
+	return slices.DeleteFunc(all, func(t refusedTest) bool { return !isMeant[t.Finding] })
 }
 
 // limitsEntry returns the title and the other lines of that entry.
 func (a *app) limitsEntry(s *campaign.Summary, e entry) (title, details string) {
-	var tests []string
+	var tests, shown []string
 	byRefusal := map[string][]string{}
 	for _, t := range refusedTests(s) {
-		if !slices.Contains(tests, t.Test) {
-			tests = append(tests, t.Test)
-			byRefusal[t.Refusal] = append(byRefusal[t.Refusal], sim.Printable(cmp.Or(t.Test, "outside the tests")))
+		name := sim.Printable(cmp.Or(t.Test, "the setup"))
+		if len(s.Scenarios) > 1 {
+			name += " of " + a.packageOf(t.scenario)
 		}
+		tests, shown = appendNew(tests, t.Test), appendNew(shown, name)
+		byRefusal[t.Refusal] = appendNew(byRefusal[t.Refusal], name)
 	}
-	title = counted(uint64(len(tests)), "test") + " failed in each seed after a refusal; -v shows each failure"
+	title = counted(uint64(len(shown)), "test") + " failed in each seed after a refusal; check that go test passes"
 	w := new(strings.Builder)
 	for _, refusal := range slices.Sorted(maps.Keys(byRefusal)) {
 		var line briefLine
-		line.name(refusal+". That fails", byRefusal[refusal])
+		line.name(refusal+". Tests", byRefusal[refusal])
 		wrap(w, "  ", "    ", line[0])
 	}
-	first, _ := e.Result.Primary()
-	wrap(w, "  | ", "  | ", cmp.Or(first.Message, first.Detail))
+	writeRefusedMessages(w, s)
 	tests = slices.DeleteFunc(tests, func(test string) bool { return test == "" })
 	scenario, _ := a.cat.Lookup(e.Scenario) // it has made a run, so it exists
 	if system, ok := scenario.Protocol.(interface{ SkipFlag([]string) string }); ok && len(tests) > 0 {
 		fmt.Fprintf(w, "  run the other tests with %s\n", system.SkipFlag(tests))
 	}
 	return title, w.String()
+}
+
+// writeRefusedMessages quotes the distinct failures, because a refusal need not be their cause.
+func writeRefusedMessages(w io.Writer, s *campaign.Summary) {
+	const mostQuoted = 5
+	var distinct []string
+	for _, k := range s.Kept {
+		v, _ := k.Result.Primary()
+		words := strings.TrimPrefix(v.Parts.Failure, v.Parts.Line)
+		if k.Diagnosis.Class != summary.Limit || slices.Contains(distinct, words) {
+			continue
+		}
+		if len(distinct) == mostQuoted {
+			fmt.Fprintln(w, "  -v shows the other messages")
+			return
+		}
+		distinct = append(distinct, words)
+		wrap(w, "  | ", "  | ", cmp.Or(v.Message, v.Detail))
+	}
 }

@@ -61,7 +61,7 @@ func (l *library) addTests() {
 	for _, method := range []string{"Error", "Errorf", "Fatal", "Fatalf"} {
 		l.insert(change{"testing/testing.go", "func (c *common) " + method + "(", fmt.Sprintf("if c.chatty != nil { simShow(%q); print(%q + c.name + \"\\n\") }", callerLine, FailureLine)})
 	}
-	l.insert(change{"testing/testing.go", "func (c *common) Fail(", fmt.Sprintf("if c.chatty != nil && c.parent == nil { simShow(%q) }", failedLine)})
+	l.replace(after("testing/testing.go", "func (c *common) Fail() {", fmt.Sprintf("if c.chatty != nil && c.parent == nil { simShow(%q) }", failedLine)))
 	usualParallel := fmt.Sprintf("if slices.Contains(os.Args, %q) { *parallel = %d }", FramedOutput, UsualParallel)
 	l.replace(after("testing/testing.go", `tests in parallel")`, "; "+usualParallel))
 	const unlock = "func (m *Mutex) Unlock() {"

@@ -81,8 +81,24 @@ func (w *world) nameByLocks(v *checker.Violation) (others []checker.Violation) {
 	if len(all) == 0 {
 		return nil
 	}
+	if all[0].Mark != v.Mark && w.hasServedSinceWaits(sim.Time(v.At)) {
+		all = append(all, *v)
+	}
 	*v = all[0]
 	return all[1:]
+}
+
+// hasServedSinceWaits reports whether the cluster has still worked after all long waits for locks had begun. Something else
+// may then have stopped it.
+func (w *world) hasServedSinceWaits(standstill sim.Time) bool {
+	idle := time.Duration(standstill - w.workload.LastServed())
+	for _, n := range w.servers() {
+		isRecent := func(g *dump.Goroutine) bool { return g.WaitsForLock() && g.Waited >= longWait && g.Waited <= idle }
+		if slices.ContainsFunc(dump.ReadGoroutines(w.traces.stacks[n.Proc]), isRecent) {
+			return false
+		}
+	}
+	return true
 }
 
 // waitOfOperation is workload.Config.WaitOf.

@@ -205,8 +205,9 @@ func TestOnlyAnotherKnownSyncPermitsAFix(t *testing.T) {
 }
 
 func TestAHarmlessDeadlockHidesNoOther(t *testing.T) {
-	for _, bug := range []string{"locks-twice", "holds-lock"} {
-		alone, both := withBugs(t, bug, writesAndDeletes...).findings(), withBugs(t, bug+" counts", writesAndDeletes...).findings()
+	lines := append(writesAndDeletes, "op c1 t3 = get k0 at n1 from 300ms")
+	for _, bug := range []string{"locks-twice", "holds-lock", "hangs"} {
+		alone, both := withBugs(t, bug, lines...).findings(), withBugs(t, bug+" counts", lines...).findings()
 		if len(both) != 2 || !slices.Contains(both, alone[0]) {
 			t.Errorf("%q, and with the other one %q", alone, both)
 		}

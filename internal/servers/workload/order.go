@@ -54,6 +54,21 @@ func (w *Workload) When(v checker.Violation) (at sim.Time, isInFaults bool) {
 	return at, !w.final || at < w.finalAt
 }
 
+// LastServed returns the latest time from which on each kind of final operation has still begun and got a response, or 0.
+func (w *Workload) LastServed() sim.Time {
+	latest := map[string]sim.Time{}
+	for _, o := range w.history {
+		if o.outcome == answered {
+			latest[o.Name] = o.began
+		}
+	}
+	served := w.now()
+	for _, verb := range w.plan.final {
+		served = min(served, latest[w.plan.verbs[verb].name])
+	}
+	return served
+}
+
 // LinesOf returns the operations that a violation names, as lines of the first client with their times. Bulk writes get the
 // first key, and bulk reads are left out.
 func (w *Workload) LinesOf(v checker.Violation) (lines []sim.Disturbance) {
