@@ -5,7 +5,6 @@ package command
 import (
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
@@ -33,7 +32,7 @@ func TestDeadlocksAndLeaks(t *testing.T) {
 		"CycleAfterwards":  {"TestCycleAfterwards: deadlock: ", "which closes the cycle"},
 	} {
 		out := simrun(t, cli.ExitViolation, oneSeed+"-run "+test, parts...)
-		if strings.Contains(out, ": panic: test timed out") {
+		if regexp.MustCompile(`[:|] panic: test timed out`).MatchString(out) {
 			t.Errorf("%s lasts until its timeout:\n%s", test, out)
 		}
 	}
@@ -106,7 +105,7 @@ func TestRaceAndDeadlockOfAServer(t *testing.T) {
 		go func() { time.Sleep(time.Millisecond); beats++ }()
 	}
 	//deadlock`)
-	out := simrun(t, cli.ExitViolation, campaign+" --race", "CRASH/data-race", "in main.main.func1", "--race replay")
+	out := simrun(t, cli.ExitViolation, campaign+" --race -v", "CRASH/data-race", "in main.main.func1", "--race replay")
 	repeatsItself(t, "CRASH-data-race")
 	simrun(t, cli.ExitPass, "explain "+regexp.MustCompile(`\S+data-race\S+\.seed`).FindString(out), "the later read, by goroutine", "the earlier write, by goroutine")
 

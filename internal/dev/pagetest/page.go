@@ -7,12 +7,13 @@
 //	$ cd scenarios/etcdraft
 //	$ go run ./simrun campaign mixed \
 //	    --seeds 1-20
-//	LIVE/no-leader, first in mixed seed 3
-//	... no leader 10s after all faults ended.
+//	found in mixed seed 3: LIVE/no-leader
+//	... no leader 10s after all faults ended
 //
 // "cd" names the folder of all later commands, from the root of the repository; one that begins with ".." goes up from
 // the last folder. The command must print the words of the result in this order. Spaces and line ends do not count.
 // The word "..." stands for any words, and the output may have more words before and after the result.
+// Lines of progress do not count.
 //
 // A fence for go, toml or txtar is a listing, which has no commands.
 package pagetest
@@ -62,7 +63,9 @@ func parse(text string) (p page) {
 		switch {
 		case strings.HasPrefix(code, "```"):
 			p.stray = append(p.stray, fmt.Sprintf("%d: a fence: indent commands by four spaces instead", i+1))
-		case !indented || code == "":
+		case code == "": // a result can have empty lines
+			continued = false
+		case !indented:
 			open, continued = false, false
 		case continued:
 			last := &p.commands[len(p.commands)-1]
@@ -88,10 +91,15 @@ func parse(text string) (p page) {
 	return p
 }
 
+// progress matches the lines that depend on the speed of the machine. The first worker to see a test fail announces it.
+var progress = regexp.MustCompile(`(?m)^(([\d.]+[hms]+/?)+: |found \S+  seed \d|.*, for \w+ now$).*\n`)
+
+func withoutProgress(text string) string { return progress.ReplaceAllString(text, "") }
+
 // compare returns an error if the command has no stated result, or if output does not have it.
 func (c command) compare(output string) error {
-	rest, stated := strings.Fields(output), false
-	for part := range strings.SplitSeq(" "+strings.Join(strings.Fields(c.result), "  ")+" ", " ... ") {
+	rest, stated := strings.Fields(withoutProgress(output)), false
+	for part := range strings.SplitSeq(" "+strings.Join(strings.Fields(withoutProgress(c.result)), "  ")+" ", " ... ") {
 		words := strings.Fields(part)
 		stated = stated || len(words) > 0
 		for len(rest) >= len(words) && !slices.Equal(rest[:len(words)], words) {
