@@ -107,7 +107,7 @@ func TestCampaignChecksTheSetupFirst(t *testing.T) {
 	const broken = campaign + " --server-arg=-listen=localhost:7000"
 	kept := filepath.Join("simrun-out", "setup", "calm-LIVE-no-progress-1.seed")
 	for range 2 { // a check that fails is not remembered
-		if out := command(t, cli.ExitViolation, broken, "loopback", kept, "found in mixed seed 1"); !strings.HasPrefix(out, alarm) {
+		if out := command(t, cli.ExitViolation, broken, "loopback", kept, "first in mixed seed 1"); !strings.HasPrefix(out, alarm) {
 			t.Errorf("the campaign does not begin with the check:\n%s", out)
 		}
 	}

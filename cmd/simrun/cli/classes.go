@@ -90,6 +90,9 @@ func (a *app) packageOf(scenario string) string {
 func (e entry) writeFailure(w io.Writer, isBrief bool) {
 	v, _ := e.Result.Primary()
 	wrap(w, "  | ", "  | ", cmp.Or(v.Message, v.Detail))
+	if _, remark, _ := strings.Cut(v.Detail, v.Parts.Failure); isBrief && v.Message != "" && v.Parts.Failure != "" {
+		writeItem(w, "", remark)
+	}
 	if e.Diagnosis.Reason != "" {
 		wrap(w, "  ", "    ", e.Diagnosis.Reason)
 	}
