@@ -15,6 +15,9 @@ func TestFactsSortTheFailures(t *testing.T) {
 	compileOnce(t)
 	t.Run("the failing call", failingCallNamesTheFailure)
 	t.Run("limits", limitsAreOneEntry)
+	t.Run("many messages", func(t *testing.T) {
+		simrun(t, cli.ExitViolation, sorted+"-run Flood --out flood", "TestFloodSecond of mine")
+	})
 	t.Run("restarts", failureAfterRestartShrinks)
 	t.Run("explain", explainHasOnlyOwnOperations)
 }

@@ -63,7 +63,7 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 func (r *testReport) Details(k campaign.Kept) string { return r.details[k.Run] }
 
 func (r *testReport) timeoutAdvice(indent string, v checker.Violation) string {
-	if time.Duration(v.At) < r.flags.Timeout || r.flags.Timeout <= time.Minute {
+	if v.Rule != "stuck" || time.Duration(v.At) < r.flags.Timeout || r.flags.Timeout <= time.Minute {
 		return ""
 	}
 	return r.prose(indent, "Each run with this failure lasts until the timeout. With a lower -timeout, the search and shrink are faster.") +

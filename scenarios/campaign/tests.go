@@ -62,12 +62,15 @@ func (f found) named() *scenarios.Result {
 	return namedAfter(f.result, f.Identity)
 }
 
-// isSurplus reports whether a new finding gets no seed file beside those that have one. The failures of one cause, or of one
-// package, must not use up the room of others.
+// isSurplus reports whether a new finding gets no seed file beside those that have one. The failures of one cause, of one
+// test or of one package must not use up the room of others.
 func (c *Config) isSurplus(f Finding, kept []Finding) bool {
 	system, _ := c.Catalogue.Describe(f.Scenario) // it has made a run, so it exists
 	ofRule, ofCause := 0, 0
 	for _, k := range kept {
+		if k.Follows != "" && f.Follows == "" {
+			continue
+		}
 		if k.Signature == f.Signature && (k.Scenario == f.Scenario || !system.Traits.RunsTests) {
 			ofRule++
 		}

@@ -103,3 +103,11 @@ func TestNoise(t *testing.T) {
 	wg.Wait()
 	t.Error("wrong")
 }
+
+func TestFloodFirst(t *testing.T) {
+	for i := range 40 {
+		t.Errorf("bad word%c%c", 'g'+i/10, 'g'+i%10)
+	}
+}
+
+func TestFloodSecond(t *testing.T) { t.Fatal("another bug") }
