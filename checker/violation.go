@@ -134,6 +134,7 @@ type Parts struct {
 	OnCase     string `json:"on_case,omitempty"`    // a remark on the whole case, at the very end
 	Failure    string `json:"failure,omitempty"`    // all that follows the name of a Go test
 	Headline   string `json:"headline,omitempty"`   // what is wrong with a response, if the checker can tell: "get saw an old value"
+	Locks      string `json:"locks,omitempty"`      // the goroutines that hold and wait in a standstill, at the very start
 	Line       string `json:"line,omitempty"`       // of the failing call in that test: "a_test.go:12"
 }
 

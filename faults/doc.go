@@ -32,7 +32,7 @@
 //     network or sim/disk can do needs code there, too.
 //  3. scenarios/bites_test.go: a line that shows what the fault does to a run. Faults of links have
 //     theirs in bite_test.go.
-//  4. docs/raft/faults.md: name the fault there.
+//  4. docs/raft/faults.md: say there what the fault may do, if its line does not.
 //  5. scenarios/register.go, if the family of the kind is cuts, crashes or pauses. Runs of the
 //     leaderless register have these families too: either Take accepts the option and the function
 //     survived in scenarios/register/config.go names the fault, or makeRegister sets the option to

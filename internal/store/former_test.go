@@ -69,3 +69,21 @@ func TestAnOldEntryIsBroadInANewStore(t *testing.T) {
 		same(t, entry, code, history(t, s).Verdict().Code)
 	}
 }
+
+func TestACauseTakesOverAllItsSymptoms(t *testing.T) {
+	const cause, lost, exit = "DUR/missing-sync: the write in main.put", "LIN/not-linearizable: lost", "CRASH/program-ended: empty"
+	s := newStore(t)
+	for i, identity := range []string{lost, exit, cause} {
+		point := checkpoint(i+1, 1, 1, 10)
+		point.show(identity, "calm", 1, "")
+		point.Tally.Naming = 1
+		if identity == cause {
+			point.Tally.Naming, point.Tally.Before = NewestNaming, map[string][]string{cause: {exit, lost}}
+		}
+		must(t, s.Save(point))
+	}
+	h := history(t, s)
+	if f := h.Findings[0]; len(h.Findings) != 1 || f.Identity != cause || f.State != Known || f.First.Night != h.Nights[0].Name {
+		t.Errorf("got %+v", h.Findings)
+	}
+}

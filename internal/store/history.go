@@ -133,6 +133,7 @@ type Finding struct {
 	Replays []Replay // of its cases in the last night, and of other cases that showed it
 
 	Callers string // of a missing sync, in all nights
+	Cause   string // see Tally.Causes
 
 	// Growth is set if the finding is known, and has become clearly more frequent in the last night. It then counts.
 	Growth *Growth

@@ -256,6 +256,7 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	t.clean, t.proving, t.Lacking, t.Changed = map[batch]uint64{}, map[batch]uint64{}, nil, nil
 	for _, p := range c.plans {
 		t.Callers = names.JoinCallers(t.Callers, p.Tally.Callers[t.Identity])
+		t.Cause = cmp.Or(p.Tally.Causes[t.Identity], t.Cause)
 	}
 	t.noteChecks(c, sights)
 	t.noteScopes(sights)

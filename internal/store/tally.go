@@ -29,6 +29,7 @@ type Tally struct {
 	Earlier  map[string][]string `json:"earlier,omitempty"` // by identity: its names in version 1, sorted
 	Before   map[string][]string `json:"before,omitempty"`  // by identity: those of its last release, sorted
 	Callers  map[string]string   `json:"callers,omitempty"` // by identity: those of a missing sync
+	Causes   map[string]string   `json:"causes,omitempty"`  // by identity: names.BriefCause of one run
 	Naming   int                 `json:"naming,omitempty"`  // the NewestNaming of the program that has made the runs
 	// Simulator names the version of raftsim that has made the runs. Older checkpoints have none.
 	Simulator string `json:"simulator,omitempty"`
@@ -106,6 +107,7 @@ func (t *Tally) Add(other *Tally) {
 	t.Naming, t.Simulator = max(t.Naming, other.Naming), max(t.Simulator, other.Simulator)
 	combine(&t.Earlier, other.Earlier, sortedUnion)
 	combine(&t.Before, other.Before, sortedUnion)
+	combine(&t.Causes, other.Causes, func(a, b string) string { return max(a, b) })
 	combine(&t.Callers, other.Callers, func(a, b string) string { return names.JoinCallers(a, b) })
 	combine(&t.Formers, other.Formers, sortedUnion)
 	combine(&t.Former, other.Former, func(a, b string) string { return max(a, b) })

@@ -544,7 +544,7 @@ func (k *Known) addRepeats(scenario string, res *scenarios.Result, now time.Time
 // may have led to it. Call it after Accept.
 func (k *Known) before(scenario string, res *scenarios.Result, now time.Time) string {
 	next, ok := res.Primary()
-	if k == nil || !ok {
+	if k == nil || !ok || next.MissingSync != (checker.MissingSync{}) { // trials have shown that it is another bug
 		return ""
 	}
 	for _, v := range res.Known {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/checker"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/recordfile"
 	"raftsim/scenarios/campaign"
@@ -122,7 +123,9 @@ func (a *app) explainFile(path string, all bool, follow []string, hang time.Dura
 	} else if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
-	e.Shrunk = e.Shrunk && !run.cutShort
+	hasManyDelays := e.Violation.Property == checker.Test && len(e.Needs) > explainedFaults+1
+	isAsFound := hasManyDelays && !strings.Contains(filepath.Base(path), "-small") // a campaign lists all delays of a short test
+	e.Shrunk = e.Shrunk && !run.cutShort && !isAsFound
 	tested := testedInRecord(&run.Summary)
 	if !run.saved {
 		tested = a.tested(run.Scenario)

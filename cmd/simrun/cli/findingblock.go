@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -78,17 +79,11 @@ func writeItem(w io.Writer, title, text string) {
 
 func writeCauseAndSymptom(w io.Writer, v checker.Violation) {
 	m := v.MissingSync
-	if m.Identity != "" {
-		place := cmp.Or(m.Function, "the server")
-		if m.Line > 0 {
-			place += fmt.Sprintf(" (%s:%d)", m.File, m.Line)
-		}
-		writeItem(w, "cause: ", fmt.Sprintf("%s does not sync the %s after the %s of %s", place, m.Needs, m.Call, m.Path))
-	}
+	writeItem(w, "cause: ", cmp.Or(names.BriefCause(m), v.Parts.Locks))
 	title, text := "seen: ", v.WithoutRemark().Detail
 	switch {
-	case v.Harm.Deadlock: // its text begins with the lines that hold and wait
-		title = "cause: "
+	case v.Parts.Locks != "" && m.Identity == "":
+		text = strings.TrimPrefix(text, v.Parts.Locks+". ")
 	case m.Identity != "" && !m.InTrial && v.Parts.Headline != "":
 		text = v.Parts.Headline + v.Parts.Advice
 	case v.Rule == "not-linearizable" && !m.InTrial && v.Parts.Advice == "" && v.Parts.Headline != "":

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/names"
 	"raftsim/internal/report/nightreport"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -80,7 +81,9 @@ func soleFindingLines(groups []nightreport.Group) string {
 		return ""
 	}
 	w, c := new(strings.Builder), &cards[0]
-	writeItem(w, "", c.Sentence)
+	if !names.IsMissingSync(c.Title) { // its cause stands above
+		writeItem(w, "", c.Sentence)
+	}
 	writeItem(w, "", c.Brief)
 	commands := c.Replay()
 	if at := slices.IndexFunc(c.Commands, func(c campaign.Command) bool { return c.What == "explain" }); at >= 0 {

@@ -161,6 +161,14 @@ func Cause(v checker.Violation) string {
 		m.Needs, m.Call, m.Path, prefixed(" in ", m.Stack), m.Node, sim.Time(m.At)))
 }
 
+// BriefCause is Cause without the experiment. The sync can belong to any function of the stack.
+func BriefCause(m checker.MissingSync) string {
+	if m.Identity == "" {
+		return ""
+	}
+	return sim.Printable(fmt.Sprintf("no sync of the %s after the %s of %s%s", m.Needs, m.Call, m.Path, prefixed(" in ", m.Stack)))
+}
+
 func prefixed(prefix, text string) string {
 	if text == "" {
 		return ""

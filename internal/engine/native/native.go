@@ -205,7 +205,7 @@ func (e *UnsupportedError) Error() string {
 	case Filter:
 		return "the kernel refuses the seccomp filter that keeps servers from real files and networks (" + e.Name + "); use a machine or container that allows seccomp"
 	case ForeignProgram:
-		return "the program starts another program (" + e.Name + "), but tests can start only the Go programs of their module. The path must end with the name of one main package or file, and so must a string in the code"
+		return "the program starts another program (" + e.Name + "), but tests can start only the Go programs of their module. If it is one of those, give it the name of its main package, and write that name in a string of the test"
 	case BadBuffer:
 		return "the program calls " + e.Name + " with a buffer at a bad address, such as past the end of a mapped file; Linux returns EFAULT or a short count, which the simulator cannot do"
 	case RecoveredFault:

@@ -26,8 +26,8 @@ The steps do not need raftsim, but it has not tried them on real machines. Times
 	onSteps = `Real machines have other timing. Keep the order, make sleeps and outages longer if needed, and rename the servers if another one leads.
 Clients (c1, c2, ...) work in parallel, so a step does not wait for the response of the step before it.
 Some steps show what a request or an arranged fault just before them does.`
-	onDiskModels = `The simulator has two models of a power loss. The model posix keeps only what fsync(2) promises, and the model ext4 keeps more,
-as that file system does. The simulator has tried both`
+	onFurtherRuns = `The simulator has two models of a power loss: posix keeps only what fsync(2) promises, and ext4 keeps more, as that file system does.
+It can also add bulk writes and time jumps. It has tried this case with other settings`
 	onFiles = `**The disks are simulated.** No real file system wrote these files, and a simulated power loss can drop any change that was not synced.
 Each server's folder has its disk (files), its output (log), its stacks (goroutines) and its command line (command).
 The file history has the requests and responses, but not all bulk writes and their reads. The file events has all faults.
@@ -77,7 +77,7 @@ func Files(rec *record.Record, at machinecopy.Moment) map[string][]byte {
 	r.addResult(why)
 	r.add("## Steps", introduction)
 	if remark := r.finding.Parts.OnCase; remark != "" {
-		r.add(onDiskModels + campaign.Markdown(remark) + ".")
+		r.add(onFurtherRuns + campaign.Markdown(remark) + ".")
 	}
 	if !why.Shrunk || rec.CutShort {
 		r.add("**This case is not fully shrunk:** the failure probably does not need all of these steps.")

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
 	"raftsim/internal/store"
 )
@@ -47,6 +48,9 @@ func causes(findings []Finding, t *store.Tally) (all []cause) {
 	for _, alone := range slices.Clone(all) {
 		f := alone.findings[0]
 		if alone.harm == summary.FailedTest { // all have the same needs, and the tests of a run are independent
+			continue
+		}
+		if names.IsMissingSync(f.Identity) { // all need a power loss, and trials have told them apart
 			continue
 		}
 		for _, shared := range append(f.needs(), f.Identity, companion(f, t)) {
@@ -164,6 +168,11 @@ func (c cause) words() string {
 // parts names the other findings of a cause, and what its small cases need.
 func (c cause) parts() (parts []string) {
 	lead := c.findings[0]
+	for _, f := range c.findings {
+		if f.Cause != "" {
+			parts = append(parts, line("cause: %s", f.Cause))
+		}
+	}
 	var others []string
 	for _, f := range c.findings[1:] {
 		text := strings.TrimPrefix(f.Identity, lead.Rule+": ")

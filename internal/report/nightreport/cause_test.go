@@ -112,3 +112,14 @@ func TestRelated(t *testing.T) {
 		}
 	}
 }
+
+func TestEachMissingSyncIsACauseWithItsLine(t *testing.T) {
+	small := &Case{Needs: new(store.Needs)}
+	all := causes([]Finding{
+		{Identity: "DUR/missing-sync: the write in main.put", Counts: true, Case: small, Cause: "a.go:7"},
+		{Identity: "DUR/missing-sync: the write in main.save", Counts: true, Case: small},
+	}, new(store.Tally))
+	if len(all) != 2 || all[0].parts()[0] != "cause: a.go:7" {
+		t.Errorf("got %+v", all)
+	}
+}

@@ -20,6 +20,7 @@ type Finding struct {
 	Entry    *store.Entry  `json:"entry,omitempty"`   // that accepted it when it was last seen
 	Growth   *store.Growth `json:"growth,omitempty"`  // of its rate in the last night, although it is known
 	Callers  string        `json:"callers,omitempty"` // of a missing sync
+	Cause    string        `json:"cause,omitempty"`   // its call and lines, for people
 	Detail   string        `json:"detail"`
 	Runs     uint64        `json:"runs"`  // of the night that showed it
 	Tried    uint64        `json:"tried"` // runs of the night in its scenarios
@@ -102,7 +103,7 @@ func findings(h *store.History, p Place) []Finding {
 
 func finding(from *store.Finding, last *store.Night, p Place) Finding {
 	f := Finding{
-		Identity: from.Identity, Rule: from.Rule, State: from.State, Counts: from.Counts, Entry: from.Entry, Growth: from.Growth, Callers: from.Callers, Detail: from.Detail,
+		Identity: from.Identity, Rule: from.Rule, State: from.State, Counts: from.Counts, Entry: from.Entry, Growth: from.Growth, Callers: from.Callers, Cause: from.Cause, Detail: from.Detail,
 		RateHits: from.Hits, RateRuns: from.Runs, First: Seen(from.First), Last: Seen(from.Last), FixedIn: Seen(from.FixedIn),
 		Clean: from.Clean, Needed: from.Needed, Lacking: from.Lacking, Scenarios: from.Scenarios, Replays: from.Replays, Commands: []campaign.Command{},
 		GoneIn: Seen(from.GoneIn), Changed: from.Changed, UpgradedIn: from.UpgradedIn,

@@ -66,7 +66,8 @@ func (w *world) nameByLocks(v *checker.Violation) (others []checker.Violation) {
 		for _, wait := range locksIn(w.traces.stacks[n.Proc], w.file.Recovery) {
 			named := *v
 			named.Harm.Deadlock = wait.isDeadlock
-			named.Detail = stage.NameOf(n.Proc) + " has " + wait.text + ". " + v.Detail
+			named.Parts.Locks = stage.NameOf(n.Proc) + " has " + wait.text
+			named.Detail = named.Parts.Locks + ". " + v.Detail
 			if wait.mark != "" {
 				names.Rename(&named, names.CommitA7cda2a8, wait.mark)
 			}

@@ -38,15 +38,15 @@ func (w *world) addRemarks(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) er
 	c = forFurtherRun(c)
 	c.EarlyEnd = false // another violation could end that run
 	hasPOSIX := w.model != files.Ext4 || w.laterPOSIX
-	lacksCause := slices.ContainsFunc(o.Violations, func(v checker.Violation) bool { return v.MissingSync == checker.MissingSync{} })
+	needsRemark := slices.ContainsFunc(o.Violations, mayBeIntended)
 	for _, e := range []struct {
 		applies bool
 		differs difference
 		remark  func(found checker.Violation, others []checker.Violation, decided bool) string
 	}{
 		{hasPOSIX && o.Counts.PowerLosses+o.Counts.Disk.NoSpace > 0, difference{onlyExt4: true}, noteOnModel},
-		{lacksCause && w.workload.Bulk.Works(), difference{leftOut: nemesis.PurposeBulk}, noteIfGone(needsBulk)},
-		{lacksCause && w.bulk.jumps > 0, difference{leftOut: nemesis.PurposeTimeJump}, noteIfGone(fmt.Sprintf(needsJump, w.bulk.skipped))},
+		{needsRemark && w.workload.Bulk.Works(), difference{leftOut: nemesis.PurposeBulk}, noteIfGone(needsBulk)},
+		{needsRemark && w.bulk.jumps > 0, difference{leftOut: nemesis.PurposeTimeJump}, noteIfGone(fmt.Sprintf(needsJump, w.bulk.skipped))},
 	} {
 		if !e.applies || c.BeginRemarkRun != nil && !c.BeginRemarkRun() {
 			continue
@@ -67,6 +67,11 @@ func (w *world) addRemarks(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) er
 		}
 	}
 	return nil
+}
+
+// mayBeIntended is false for a violation whose cause is a mistake with any workload.
+func mayBeIntended(v checker.Violation) bool {
+	return v.MissingSync == checker.MissingSync{} && !v.Harm.Deadlock
 }
 
 // forFurtherRun returns the configuration of a run that only gives a verdict, and that has no further runs itself.
@@ -128,7 +133,7 @@ func (w *world) changed(d difference) *world {
 // noteIfGone returns a function like noteOnModel. That gives the remark if the further run does not break the rule.
 func noteIfGone(remark string) func(checker.Violation, []checker.Violation, bool) string {
 	return func(found checker.Violation, others []checker.Violation, decided bool) string {
-		if decided && found.MissingSync.Identity == "" && !slices.ContainsFunc(others, func(v checker.Violation) bool { return v.Signature() == found.Signature() }) {
+		if decided && mayBeIntended(found) && !slices.ContainsFunc(others, func(v checker.Violation) bool { return v.Signature() == found.Signature() }) {
 			return remark
 		}
 		return ""

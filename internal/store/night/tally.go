@@ -59,12 +59,12 @@ func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
 // nameOf returns the identity of a violation as the store has it. A user's rule can contain any bytes.
 func nameOf(v checker.Violation) string { return sim.Printable(names.Of(v)) }
 
-// noteFormer lets the store find the past of a finding that earlier versions named differently, and keeps its callers.
+// noteFormer lets the store find the past of a finding that earlier versions named differently, and keeps its cause.
 // The caller holds s.counting.
 func (s *Shard) noteFormer(v checker.Violation) {
 	name, past := nameOf(v), names.PastOf(v)
-	if callers := v.MissingSync.Callers; callers != "" {
-		s.tally.Add(&store.Tally{Callers: map[string]string{name: callers}})
+	if m := v.MissingSync; m.Identity != "" {
+		s.tally.Add(&store.Tally{Callers: map[string]string{name: m.Callers}, Causes: map[string]string{name: names.BriefCause(m)}})
 	}
 	if past.Earlier != nil {
 		s.tally.Add(&store.Tally{Earlier: map[string][]string{name: past.Earlier}})

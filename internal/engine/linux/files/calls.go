@@ -3,7 +3,6 @@ package files
 // This file tells which calls a power loss undoes, and can spare some of them. Until it spares one, the run stays the same.
 
 import (
-	"cmp"
 	"slices"
 
 	"raftsim/raft/vfs"
@@ -31,7 +30,7 @@ type Call struct {
 	Number uint64 // from 1 on each machine
 	Verb   Verb
 	Caller int    // see Config.Caller
-	Path   string // of a name at the call, and of bytes at the power loss
+	Path   string // at the time of the call
 	// LacksSync says that a further sync could have helped: the process has gone on as if the call were durable. Otherwise
 	// its own sync had begun or had failed, or nothing has relied on it yet. A server must survive the loss of such a call.
 	LacksSync bool
@@ -81,7 +80,7 @@ func (fs *FS) noteName(c *change) {
 func (fs *FS) noteBytes(verb Verb, n *inode, from, to int64, data []byte) {
 	if fs.config.Caller != nil && from != to {
 		span := disk.Span{From: min(from, to), To: max(from, to)}
-		n.calls = append(n.calls, fs.noteCall(Call{Verb: verb, inode: n, span: span, data: slices.Clone(data), size: n.data.Size()}))
+		n.calls = append(n.calls, fs.noteCall(Call{Verb: verb, Path: n.path(), inode: n, span: span, data: slices.Clone(data), size: n.data.Size()}))
 	}
 }
 
@@ -150,10 +149,8 @@ func (fs *FS) NoteSent() {
 // LosePower calls cut, which must cut the power of the disk. It returns the calls that this may undo, the oldest first.
 // Those for which spare returns true keep their effect.
 func (fs *FS) LosePower(cut func(), spare func(*Call) bool) (lost []*Call) {
-	paths := map[uint64]string{}
-	fs.Peek(func(p Peeked) { paths[p.Inode] = p.Path })
 	isSpared := func(c *Call) bool {
-		c.isLost, c.Path = true, cmp.Or(c.Path, paths[c.inode.number], "a removed file")
+		c.isLost = true
 		return spare(c)
 	}
 	var written []fileCopy
