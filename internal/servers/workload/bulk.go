@@ -102,8 +102,9 @@ type bulkProgress struct {
 	nextAt     sim.Time // of a write that is not in a burst
 }
 
-// bulkClient is one of the processes.
+// bulkClient is one of the writers.
 type bulkClient struct {
+	process  sim.ProcID    // several writers can share one
 	sends    uint64        // Config.CountSends when op began
 	op       bulkOperation // the last one
 	key      int           // of op
@@ -237,6 +238,7 @@ func (ch *bulkCheck) reach(stage BulkStage) {
 func (ch *bulkCheck) serve(d *device, m *message) reply {
 	if m.Is == "run" && ch.running < len(ch.writers) {
 		d.bulk = &ch.writers[ch.running]
+		d.bulk.process = d.proc
 		ch.running++
 	}
 	c := d.bulk
@@ -309,7 +311,7 @@ func (ch *bulkCheck) serverFor(c *bulkClient) sim.ProcID {
 func (ch *bulkCheck) start(c *bulkClient, task bulkTask, verb, key int, server sim.ProcID) {
 	ch.events++
 	c.task, c.key = task, key
-	c.sends = ch.sendsOf(c.op.client)
+	c.sends = ch.sendsOf(c.process)
 	c.op = bulkOperation{
 		client: c.op.client, number: c.op.number + 1, verb: uint8(verb), server: server, isFinal: ch.final,
 		call: ch.events, began: ch.now(), beganStep: ch.config.Run.Kernel.Steps(),
@@ -326,7 +328,7 @@ func (ch *bulkCheck) takeOutcome(c *bulkClient, m *message) {
 		c.op.outcome, c.failures = answered, 0
 		ch.responses++
 	case "failed":
-		c.op.outcome, c.op.isUnsent = failed, ch.isSilentSince(c.op.client, c.sends)
+		c.op.outcome, c.op.isUnsent = failed, ch.isSilentSince(c.process, c.sends)
 	}
 	if c.op.outcome != answered {
 		c.failures++

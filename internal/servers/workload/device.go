@@ -185,7 +185,7 @@ func (d *device) replyTo(line []byte) (reply, error) {
 func (d *device) handle(m *message) reply {
 	r := d.dispatch(m)
 	if d.workload.config.Diversion != nil {
-		r.Op = d.workload.divert(d.proc, m, r.Op)
+		r.Op = d.workload.divert(d, m, r.Op)
 	}
 	return r
 }

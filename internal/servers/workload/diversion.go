@@ -13,7 +13,7 @@ import (
 // Diversion is such a further run. Its clients get the same operations, apart from the key of some deletes.
 type Diversion struct {
 	deletes   []startedOperation
-	pending   map[sim.ProcID]startedOperation // by client
+	pending   map[*device]startedOperation // by client
 	responses map[startedOperation][]byte
 }
 
@@ -29,7 +29,7 @@ func (o *operation) started() startedOperation {
 }
 
 // divert takes a message of a client and its next operation, or nil. It returns the operation that the client gets.
-func (run *runState) divert(client sim.ProcID, m *message, next *op) *op {
+func (run *runState) divert(client *device, m *message, next *op) *op {
 	d := run.config.Diversion
 	if o, isPending := d.pending[client]; isPending && m.Is == "ok" {
 		d.responses[o] = slices.Clone(m.Answer)
@@ -51,7 +51,7 @@ func (run *runState) divert(client sim.ProcID, m *message, next *op) *op {
 func (k *keyHistory) needsDeletes(wrong *operation) (needs, isKnown bool) {
 	d := k.diversion
 	if d.responses == nil {
-		d.pending, d.responses = map[sim.ProcID]startedOperation{}, map[startedOperation][]byte{}
+		d.pending, d.responses = map[*device]startedOperation{}, map[startedOperation][]byte{}
 		isInTransaction := false
 		for _, o := range k.run.history {
 			if o.Key == wrong.Key && k.isFailedDelete(o) {
