@@ -55,7 +55,7 @@ func TestCgoSQLite(t *testing.T) {
 	enterCopy(t, "sqlite")
 	simrun(t, cli.ExitPass, "--cluster . bundle -o ../c.tar.gz")
 	const campaign = "--bundle ../c.tar.gz campaign mixed --shrink 0 --workers 1 --server-arg "
-	simrun(t, cli.ExitViolation, campaign+"OFF --seeds 1-5", "LIN/")
+	simrun(t, cli.ExitViolation, campaign+"OFF --seeds 1-5", "DUR/missing-sync: the write of db-wal", "a write was lost")
 	simrun(t, cli.ExitPass, campaign+"FULL --seeds 1-20")
 	simrun(t, cli.ExitNotDeterministic, campaign+"FULL --server-arg random --seeds 1-5", "RDRAND")
 	simrun(t, cli.ExitViolation, campaign+"FULL --server-arg rust --seeds 1-1", "panic: gap, in log.rs")

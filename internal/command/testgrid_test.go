@@ -156,7 +156,7 @@ func (m gridMode) run(t *testing.T, code int, list string, slots [2]string, part
 	var out strings.Builder
 	got := runSimrun(strings.Fields(line), &out, &out)
 	for _, part := range parts {
-		if got != code || !strings.Contains(out.String(), part) {
+		if got != code || !strings.Contains(out.String()+strings.Join(strings.Fields(out.String()), " "), part) {
 			t.Errorf("%s\n%sexit code %d, want %d and %q\n%s", line, list, got, code, part, &out)
 			break
 		}

@@ -136,7 +136,7 @@ func (m *memory) noteEarlier(c *contents) {
 	for _, p := range c.plans {
 		for identity, names := range p.Tally.Earlier {
 			t := cmp.Or(m.tracks[identity], new(track))
-			t.earlier = sortedUnion(t.earlier, names)
+			t.Earlier = sortedUnion(t.Earlier, names)
 			for _, name := range names {
 				if old := m.tracks[name]; old != nil {
 					old.blame(p.Build)
@@ -149,5 +149,5 @@ func (m *memory) noteEarlier(c *contents) {
 
 // isNamedBy reports whether an entry has the identity of the finding, or one that covers no other bug than it used to.
 func (t *track) isNamedBy(e *Entry) bool {
-	return e.Finding == t.Identity || slices.Contains(t.earlier, e.Finding)
+	return e.Finding == t.Identity || slices.Contains(t.Earlier, e.Finding)
 }

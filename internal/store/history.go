@@ -135,6 +135,8 @@ type Finding struct {
 	Callers string // of a missing sync, in all nights
 	Cause   string // see Tally.Causes
 
+	Earlier []string // its symptoms, and its names in earlier releases
+
 	// Growth is set if the finding is known, and has become clearly more frequent in the last night. It then counts.
 	Growth *Growth
 

@@ -70,7 +70,6 @@ type track struct {
 	lacksTests  string              // the Detail of a case with Replay.LacksTests, in the last night that has replayed one
 	renamed     bool                // its identity is a former one, and other tracks have its findings
 	upgraded    map[string]bool     // with renamed: the builds of the first night with new names
-	earlier     []string            // see Tally.Earlier
 	wasOpen     bool                // a night has shown one of those names, and it was not fixed
 	rates       map[ratedRuns]rate  // see growth.go
 	hadFormer   bool                // an earlier version gave it another identity

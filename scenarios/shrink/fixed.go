@@ -240,7 +240,11 @@ func (s *similar) lookFurther(now *Comparison) error {
 			return err
 		}
 	}
-	return s.lookAt(now, variedRuns, s.retimed)
+	if err := s.lookAt(now, variedRuns, s.retimed); err != nil || now.Found != nil {
+		return err
+	}
+	const closeRuns = 3
+	return s.lookAt(now, closeRuns, s.afterResponses)
 }
 
 func (s *similar) lookAt(now *Comparison, runs uint64, draw func(int) *similarRun) error {

@@ -107,6 +107,8 @@ type similarRun struct {
 	askedDisks []sim.Purpose // those of ofUnsynced that had a subject
 	fromStart  bool          // its times do not follow the forming of its cluster
 	err        error
+
+	followsResponses bool // see afterResponses
 }
 
 // each makes up to n runs of draw, and passes them in their order to take, until that returns false.
@@ -136,6 +138,9 @@ func (s *similar) run(worker int, r *similarRun) {
 		}
 	}()
 	s.followStart(worker, r)
+	if r.followsResponses {
+		s.followResponses(worker, r)
+	}
 	c := s.config
 	res, err := s.runners[worker].Run(r.made, scenarios.RunOptions{Until: cmp.Or(c.Identity, c.Signature), NoDigest: true, Stop: stopper{s.ctx}})
 	isWanted := func(v checker.Violation) bool {

@@ -93,6 +93,42 @@ func (s *similar) retimed(n int) *similarRun {
 	return r
 }
 
+// responseProbe is the listener of a run of real servers that gets the sorted times of its responses.
+type responseProbe struct{ times []int64 }
+
+// Asked implements sim.SubjectListener.
+func (*responseProbe) Asked(sim.Key, sim.Time, uint64) {}
+
+// Responded gets the result.
+func (p *responseProbe) Responded(times []int64) { p.times = times }
+
+// afterResponses returns a run whose faults come right after the last response before them. A small case can have a single
+// write, and a wrong fix may leave only a millisecond in which a fault loses it.
+func (s *similar) afterResponses(n int) *similarRun {
+	r := s.draw(n * shiftCycle)
+	r.followsResponses = true
+	return r
+}
+
+// followResponses moves the faults of such a run.
+func (s *similar) followResponses(worker int, r *similarRun) {
+	probe := new(responseProbe)
+	// The run with the moved faults reports the same error.
+	_, _ = s.runners[worker].Run(r.made, scenarios.RunOptions{NoDigest: true, NoRemarks: true, Stop: stopper{s.ctx}, Subjects: probe})
+	moments, moved := s.moments(r.made), map[int64]int64{}
+	for _, d := range r.made.Overrides {
+		responses, _ := slices.BinarySearch(probe.times, d.Value.At)
+		if !s.is(d, sim.ClassFault) || !s.hasTime(d) || responses == 0 {
+			continue
+		}
+		response, position := probe.times[responses-1], slices.Index(moments, d.Value.At)
+		if position > 0 && moments[position-1] <= response { // the lines keep their order
+			moved[d.Value.At] = response + int64(time.Microsecond)
+		}
+	}
+	s.move(r, func(at int64) int64 { return cmp.Or(moved[at], at) })
+}
+
 // Clients see the forming only every 100 ms. A change of the start beyond clearlyOtherStart is more than that.
 const otherStart, clearlyOtherStart = 50 * time.Millisecond, 150 * time.Millisecond
 

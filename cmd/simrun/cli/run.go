@@ -267,6 +267,9 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 	if name := names.Of(primary); name != primary.Signature() {
 		wrap(w, "  finding: ", "    ", sim.Printable(name))
 	}
+	if primary.MissingSync.Identity != "" {
+		wrap(w, "  symptom: ", "    ", sim.Printable(primary.Identity()))
+	}
 }
 
 func writeRunFigures(w io.Writer, res *scenarios.Result) {

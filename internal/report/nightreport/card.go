@@ -105,10 +105,10 @@ func (f *Finding) Card(mayOpen bool) Card {
 	return f.card(mayOpen && (f.Counts || f.State == store.New))
 }
 
-// Named returns the open cards of the findings whose identity contains a text.
+// Named returns the open cards of the findings whose identity, symptom or earlier name contains a text.
 func (r *Report) Named(text string) (g Group) {
 	for i := range r.Findings {
-		if f := &r.Findings[i]; strings.Contains(f.Identity, text) {
+		if f := &r.Findings[i]; strings.Contains(f.Identity+"\n"+strings.Join(f.earlier, "\n"), text) {
 			g.Cards = append(g.Cards, f.card(true))
 		}
 	}

@@ -47,9 +47,10 @@ type Finding struct {
 	Replays  []store.Replay     `json:"replays,omitempty"`       // of stored cases, in the night
 	Commands []campaign.Command `json:"commands"`
 
-	expired    string // the place of an entry that no longer accepts it
-	backIn     string // the night in which it was last back again
-	rateNights uint64 // in which it was seen since it was new or back again
+	earlier    []string // see store.Finding
+	expired    string   // the place of an entry that no longer accepts it
+	backIn     string   // the night in which it was last back again
+	rateNights uint64   // in which it was seen since it was new or back again
 }
 
 // Seen is a night and its build.
@@ -103,7 +104,7 @@ func findings(h *store.History, p Place) []Finding {
 
 func finding(from *store.Finding, last *store.Night, p Place) Finding {
 	f := Finding{
-		Identity: from.Identity, Rule: from.Rule, State: from.State, Counts: from.Counts, Entry: from.Entry, Growth: from.Growth, Callers: from.Callers, Cause: from.Cause, Detail: from.Detail,
+		Identity: from.Identity, Rule: from.Rule, State: from.State, Counts: from.Counts, Entry: from.Entry, Growth: from.Growth, Callers: from.Callers, Cause: from.Cause, earlier: from.Earlier, Detail: from.Detail,
 		RateHits: from.Hits, RateRuns: from.Runs, First: Seen(from.First), Last: Seen(from.Last), FixedIn: Seen(from.FixedIn),
 		Clean: from.Clean, Needed: from.Needed, Lacking: from.Lacking, Scenarios: from.Scenarios, Replays: from.Replays, Commands: []campaign.Command{},
 		GoneIn: Seen(from.GoneIn), Changed: from.Changed, UpgradedIn: from.UpgradedIn,

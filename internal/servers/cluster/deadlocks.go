@@ -82,7 +82,7 @@ func (w *world) nameByLocks(v *checker.Violation) (others []checker.Violation) {
 	if len(all) == 0 {
 		return nil
 	}
-	if all[0].Mark != v.Mark && w.hasServedSinceWaits(sim.Time(v.At)) {
+	if all[0].Mark != v.Mark && w.hasServedSinceWaits() {
 		all = append(all, *v)
 	}
 	*v = all[0]
@@ -91,9 +91,10 @@ func (w *world) nameByLocks(v *checker.Violation) (others []checker.Violation) {
 
 // hasServedSinceWaits reports whether the cluster has still worked after all long waits for locks had begun. Something else
 // may then have stopped it.
-func (w *world) hasServedSinceWaits(standstill sim.Time) bool {
-	idle := time.Duration(standstill - w.workload.LastServed())
+func (w *world) hasServedSinceWaits() bool {
+	served := w.workload.LastServed()
 	for _, n := range w.servers() {
+		idle := time.Duration(w.traces.stacksAt[n.Proc] - served)
 		isRecent := func(g *dump.Goroutine) bool { return g.WaitsForLock() && g.Waited >= longWait && g.Waited <= idle }
 		if slices.ContainsFunc(dump.ReadGoroutines(w.traces.stacks[n.Proc]), isRecent) {
 			return false

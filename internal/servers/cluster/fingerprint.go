@@ -18,8 +18,9 @@ type traces struct {
 	seen       map[kindOfLine]bool
 	kinds      []fingerprint.Line // see countLine
 	hasKind    map[uint32]bool
-	stacks     map[sim.ProcID]string // in a standstill
-	standstill uint64                // its step
+	stacksAt   map[sim.ProcID]sim.Time // the waits in the stacks count until then
+	stacks     map[sim.ProcID]string   // in a standstill
+	standstill uint64                  // its step
 }
 
 // kindOfLine is a kind of log line of one server.
@@ -61,9 +62,9 @@ func (n *node) noteWaits(stacks string) {
 	t := &n.world.traces
 	t.standstill = n.world.stage.Kernel.Steps()
 	if t.stacks == nil {
-		t.stacks = map[sim.ProcID]string{}
+		t.stacks, t.stacksAt = map[sim.ProcID]string{}, map[sim.ProcID]sim.Time{}
 	}
-	t.stacks[n.Proc] = stacks
+	t.stacks[n.Proc], t.stacksAt[n.Proc] = stacks, n.lastTurn
 }
 
 // calls returns the calls that have led to the end of a program. Those at a limit of real time differ from run to run.

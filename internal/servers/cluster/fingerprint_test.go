@@ -15,7 +15,7 @@ import (
 func TestTwoBugsWithOneIdentityGetTwoSeedFiles(t *testing.T) {
 	for mistake, functions := range map[string][]string{
 		"two-panics":      {"main.compact", "main.restore"},
-		"two-standstills": {"main.lockTwice", "main.waitForNothing"},
+		"two-standstills": {"main.sendToNothing", "main.waitForNothing"},
 	} {
 		cat := catalogueOf(t, systemOf(t, "quiet "+mistake))
 		s, err := campaign.Do(t.Context(), campaign.Config{Catalogue: cat, Scenarios: []string{"calm"}, Seeds: campaign.Range{First: 1, Last: 4}, Out: t.TempDir()})

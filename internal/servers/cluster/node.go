@@ -33,6 +33,7 @@ type node struct {
 	booted      int64 // the wall clock less the monotonic one
 	life        *life // nil while its process is down
 	lives       uint64
+	lastTurn    sim.Time          // of its process
 	sends       uint64            // writes to other machines
 	placebo     uint64            // see border
 	boot        native.Boot       // the last one
@@ -304,6 +305,7 @@ func (n *node) run() {
 	w := n.world
 	now := w.stage.Kernel.Now()
 	for w.turnFrom(now) == now && n.mayRun() && !w.stage.Ended() && n.life.process.Due() {
+		n.lastTurn = now
 		ahead := n.life.process.Ahead()
 		goesOn := n.life.process.Run()
 		worked := n.life.process.Ahead() - ahead

@@ -307,6 +307,9 @@ func (w *world) conclude() *runs.Outcome {
 			listener.Evidence(v.Identity(), w.workload.LinesOf(v), nemesis.PurposeBulk)
 		}
 	}
+	if probe, ok := w.config.Subjects.(interface{ Responded(times []int64) }); ok {
+		probe.Responded(w.workload.ResponseTimes())
+	}
 	w.adviseOnCas(o.Violations)
 	w.adviseOnRemove(o.Violations)
 	w.addFingerprints(o)

@@ -69,6 +69,17 @@ func (w *Workload) LastServed() sim.Time {
 	return served
 }
 
+// ResponseTimes returns those of the history, sorted.
+func (w *Workload) ResponseTimes() (times []int64) {
+	for _, o := range w.history {
+		if o.outcome == answered {
+			times = append(times, int64(o.ended))
+		}
+	}
+	slices.Sort(times)
+	return times
+}
+
 // LinesOf returns the operations that a violation names, as lines of the first client with their times. Bulk writes get the
 // first key, and bulk reads are left out.
 func (w *Workload) LinesOf(v checker.Violation) (lines []sim.Disturbance) {

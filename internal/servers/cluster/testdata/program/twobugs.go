@@ -2,7 +2,6 @@ package main
 
 import (
 	"math/rand/v2"
-	"sync"
 	"time"
 )
 
@@ -19,7 +18,7 @@ func showOneOfTwoBugs() {
 	case late && has("two-panics"):
 		restore()
 	case late && has("two-standstills") && heads:
-		lockTwice()
+		sendToNothing()
 	case late && has("two-standstills"):
 		waitForNothing()
 	}
@@ -33,10 +32,6 @@ func readEntry() { checkIndex() }
 
 func checkIndex() { panic("the index is out of range") }
 
-func lockTwice() {
-	var m sync.Mutex
-	m.Lock()
-	m.Lock()
-}
+func sendToNothing() { make(chan bool) <- true }
 
 func waitForNothing() { <-make(chan bool) }
