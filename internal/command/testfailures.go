@@ -24,7 +24,7 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 		r.print(w, p, usual)
 		return
 	}
-	if k.Inherited || k.Diagnosis.Class == summary.Limit && !r.verbose && !r.json { // the summary has it
+	if k.Inherited || k.Diagnosis.Class == summary.Limit && r.IsBrief() { // the summary has it
 		return
 	}
 	v, _ := k.Result.Primary()

@@ -60,7 +60,7 @@ func (r *Replayed) Recheck(ctx context.Context, f *scenarios.SeedFile, c shrink.
 func RecheckFile(ctx context.Context, c shrink.Config, f *scenarios.SeedFile) (*shrink.Comparison, error) {
 	if accept := c.Known; accept != nil && f.Expect.Cause != "" {
 		c.Known = func(res *scenarios.Result) {
-			if !has(res, f.Expect.Cause) { // another symptom of it is no fix, even if it is known
+			if !has(res, f.Expect.Cause) { // another symptom of it does not show a fix, even if it is known
 				accept(res)
 			}
 		}

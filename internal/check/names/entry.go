@@ -34,12 +34,16 @@ func (e Entry) Covers(v checker.Violation) bool {
 	}
 	for r, row := range releases {
 		name := In(v, Release(r))
-		if row.ignoresExact && name != "" && IsAbout(e.Rule, ruleOf(name)) && (e.Finding == "" || e.Finding == Listed(name)) {
+		if row.ignoresExact && name != "" && e.hasName(name) {
 			return true
 		}
 	}
-	isNamed := e.Finding == "" || e.Finding == Listed(v.Identity()) || !e.Exact && e.hasFirstName(v)
-	return isNamed && IsAbout(e.Rule, v.Signature())
+	isNamed := e.Finding == "" || e.Finding == Listed(v.Identity())
+	return (isNamed || !e.Exact && e.hasFirstName(v)) && IsAbout(e.Rule, v.Signature())
+}
+
+func (e Entry) hasName(name string) bool {
+	return IsAbout(e.Rule, ruleOf(name)) && (e.Finding == "" || e.Finding == Listed(name))
 }
 
 // JoinCallers returns the union of lists like checker.MissingSync.Callers.

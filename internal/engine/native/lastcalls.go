@@ -106,7 +106,7 @@ func (p *Process) pathIn(c *call) string {
 	switch kinds := p.table()[c.Number].kinds; {
 	case strings.Contains(kinds, "s"):
 		return firstPath(p, c)
-	case strings.HasPrefix(nameOf(c.Number), "io_"): // its first argument is no descriptor
+	case strings.HasPrefix(nameOf(c.Number), "io_"): // its first argument is not a descriptor
 		return ""
 	case nameOf(c.Number) == "msync":
 		return mappedPath(p, c)

@@ -158,7 +158,8 @@ func TestAnEntryCoversOneMissingSync(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := withBugs(t, c.bugs, append(writesAndDeletes, lossOfPower)...)
-		if known.Accept("mixed", r.Result, time.Now()); r.Verdict != c.want {
+		known.Accept("mixed", r.Result, time.Now())
+		if r.Verdict != c.want {
 			t.Errorf("%s with %s: %v %q", c.bugs, c.list, r.Verdict, r.findings())
 		}
 	}

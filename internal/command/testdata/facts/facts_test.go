@@ -67,7 +67,8 @@ func TestRefusedAlike(t *testing.T)  { mustHaveShell() }
 func TestRefusedPasses(t *testing.T) { shell() }
 
 func TestRefusedAndFlaky(t *testing.T) {
-	if shell(); rand.Intn(3) == 0 {
+	shell()
+	if rand.Intn(3) == 0 {
 		panic("flaky")
 	}
 }
