@@ -20,7 +20,11 @@ const screenLines = 24
 
 // writeMorningText writes the report about a night for a terminal.
 func (a *app) writeMorningText(m *nightreport.Report, o *nightreport.Outline) error {
-	s := m.Summary(o, partLines)
+	shown := *o
+	if len(m.Causes) > 0 && !a.verbose { // the findings come first, and often cause the outages
+		shown.Availability, shown.ViewOutage = "", ""
+	}
+	s := m.Summary(&shown, partLines)
 	s.Verdict = a.verdictLines(o.Headline())
 	s.Verbose = a.verbose
 	w := new(strings.Builder)
