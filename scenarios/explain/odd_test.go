@@ -95,7 +95,8 @@ func TestInspectionNamesTheOddServer(t *testing.T) {
 		e := explanationOf(t, p.broken(checker.StateMachineSafety, "east", differed))
 		inOrder(t, written(t, e, TextOptions{All: true}), want[2])
 		text := written(t, e, TextOptions{})
-		if inOrder(t, text, want[:2]...); strings.Contains(text, "differs") {
+		inOrder(t, text, want[:2]...)
+		if strings.Contains(text, "differs") {
 			t.Error("the violation has the words of that event already:\n", text)
 		}
 	}
