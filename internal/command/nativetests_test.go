@@ -93,7 +93,7 @@ func TestNativeTests(t *testing.T) {
 	command(t, cli.ExitViolation, commandIn(t, out, "replay"), failure[0], "reproduced")
 
 	for line, part := range map[string]string{
-		test + "--run Starts": "in TestStarts (--skip leaves out a test): the program starts another program (/bin/true)",
+		test + "--run Starts": "in TestStarts: the program starts another program (/bin/true)",
 		test + "--run Calls":  "the system call sethostname",
 	} {
 		if out := command(t, cli.ExitInconclusive, line, part); strings.Contains(out, "FAIL") {

@@ -139,7 +139,7 @@ func refusalIn(test, refusal string) string {
 	if test == "" {
 		return refusal
 	}
-	return fmt.Sprintf("in %s (--skip leaves out a test): %s", test, refusal)
+	return fmt.Sprintf("in %s: %s", test, refusal)
 }
 
 func (a *agenda) fail(test string) {

@@ -17,7 +17,7 @@ type Growth struct {
 }
 
 func (g *Growth) String() string {
-	return fmt.Sprintf(`known, but now in %d of %d runs, after %d of %d with earlier builds. Look for a new bug, or accept that with rate = "%[1]d/%[2]d" in the entry at %[5]s`,
+	return fmt.Sprintf(`known, but now in %d of %d runs, after %d of %d with earlier builds. Look for a new bug, or accept that for later nights with rate = "%[1]d/%[2]d" in the entry at %[5]s`,
 		g.Now.Num, g.Now.Den, g.Before.Num, g.Before.Den, g.Place)
 }
 

@@ -289,7 +289,7 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 		case "version":
 			version, _ := value.(int64)
 			if version < names.FirstInEntries || version > names.Version {
-				return e, key, fmt.Errorf("version = %v: must be the whole number %d without quotes, as the campaign prints it; a higher one needs a newer simrun", value, names.Version)
+				return e, key, fmt.Errorf("version = %#v: must be %d without quotes, as the campaign prints it; a higher one needs a newer simrun", value, names.Version)
 			}
 			e.Version = int(version)
 		case "callers":
@@ -302,7 +302,7 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 			e.Rate.Num, _ = strconv.ParseUint(hits, 10, 64) // 0 is refused
 			e.Rate.Den, _ = strconv.ParseUint(runs, 10, 64)
 			if e.Rate.Num == 0 || e.Rate.Num > e.Rate.Den || e.Rate.Den == math.MaxUint64 {
-				return e, key, fmt.Errorf(`rate = %v: must be failing runs and all runs in quotes, like "56/60"`, value)
+				return e, key, fmt.Errorf(`rate = %#v: must be like "56/60": at least one failing run, of at least as many runs`, value)
 			}
 		case "expires":
 			day, ok := value.(time.Time)

@@ -101,6 +101,9 @@ func HarmOf(v checker.Violation) fingerprint.Harm {
 // LostLines says which rare log lines of a finding its small case has lost, or returns "".
 func LostLines(p *fingerprint.Passing, original, small *scenarios.Result, identity string) string {
 	v, _ := namedAfter(original, identity).Primary()
+	if kept, _ := namedAfter(small, identity).Primary(); v.MissingSync.Callers != "" && kept.MissingSync.Callers == v.MissingSync.Callers {
+		return "" // trials have shown that both have the same bug
+	}
 	lost := p.Lost(original.Lines, HarmOf(v), small.Lines)
 	if len(lost) == 0 {
 		return ""

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
@@ -22,7 +23,7 @@ func (h *history) breaking() Event {
 	last := h.event(&shows)
 	last.Breaks, last.Contradicted, last.tie = true, false, h.tie
 	if shows.Kind == kind.Violation {
-		detail := h.finding.WithoutRemark().Detail // "What broke" has the note
+		detail := names.AfterLocks(h.finding.WithoutRemark()) // the first parts of the text have the rest
 		last.Text = strings.TrimRight(sim.Printable(detail), ".")
 	}
 	if h.afterRun() {

@@ -6,11 +6,13 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 )
 
 // headline returns the detail of the violation, without the operations that follow it with their times.
 func (e *Explanation) headline(p *page) string {
 	v := e.Violation.WithoutRemark()
+	v.Detail = names.AfterLocks(v)
 	before, advice := aroundOperations(v)
 	v.Detail = before
 	if v.Rule != ownJudge || len(e.Operations) == 0 {

@@ -70,16 +70,19 @@ func (h *history) settings() []record.Event {
 }
 
 // asked returns the operations of the case. It leaves out those with which clients wait for the first answer, and end
-// the run. Three or more with one verb, key and outcome in a row are one.
+// the run, except the two between which locks have stopped the responses. Three or more with one verb, key and outcome in a
+// row are one.
 func (h *history) asked() (all []asked) {
 	var each []asked
-	serves, final, open := false, false, make(map[operationID]int)
+	serves, listed, open := false, -1, make(map[operationID]int)
 	for i := range h.before {
 		switch e := &h.before[i]; e.Kind {
 		case kind.Step:
-			final = final || e.Str("what") == "last-operations"
+			if listed < 0 && e.Str("what") == "last-operations" {
+				listed = len(each)
+			}
 		case kind.Invoked:
-			if serves && !final {
+			if serves {
 				open[operationOf(e)] = len(each)
 				each = append(each, asked{begin: e, times: 1})
 			}
@@ -94,6 +97,11 @@ func (h *history) asked() (all []asked) {
 			serves = serves || e.Kind == kind.Completed
 		}
 	}
+	if listed >= 0 && h.finding.Parts.Locks != "" {
+		each = append(each[:listed], aroundLastResponse(each[listed:])...)
+	} else if listed >= 0 {
+		each = each[:listed]
+	}
 	for len(each) > 0 {
 		a, n := each[0], 1
 		for n < len(each) && each[n].sort() == a.sort() {
@@ -105,6 +113,16 @@ func (h *history) asked() (all []asked) {
 		all, each = append(all, a), each[a.times:]
 	}
 	return all
+}
+
+// aroundLastResponse returns the last operation that has a response, and the next one.
+func aroundLastResponse(all []asked) []asked {
+	for i, a := range slices.Backward(all) {
+		if a.end != nil && a.end.Kind == kind.Completed {
+			return all[i:min(i+2, len(all))]
+		}
+	}
+	return nil
 }
 
 func verbOf(invoked *record.Event) string {

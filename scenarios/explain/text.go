@@ -114,7 +114,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	if broken.Limitations != "" {
 		p.block(func(w io.Writer) { fmt.Fprint(w, broken.Notes("  ")) }) // a note can have a flag to copy, so it keeps one line
 	}
-	if cause := names.Cause(e.Violation); cause != "" {
+	if cause := names.CauseOrLocks(e.Violation); cause != "" {
 		p.head("The cause")
 		p.paragraph("  ", cause)
 	}

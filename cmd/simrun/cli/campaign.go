@@ -102,7 +102,7 @@ did not end.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.seeds, "seeds", "1-100", "`range` of seeds: A-B, A- (from A on), one seed, or random; with --time, the default is 1-")
+	flags.StringVar(&f.seeds, "seeds", "1-100", "`range` of seeds: A-B, A- (from A on), one seed, or random; 1- with --time")
 	addSeedNames(cmd, "seeds")
 	flags.StringVar(&f.shard, "shard", "", "run only part `I/N` of the seeds, like 2/3; together, the parts 1/N to N/N make all runs")
 	flags.DurationVar(&f.time, "time", 0, "start no new runs after this long (at least one is made); without a last seed, scenarios that find more bugs get more runs")

@@ -14,7 +14,6 @@ func (a *app) helpOf(cmd *cobra.Command) subject.Help {
 	switch scenario := a.exampleScenario(); {
 	case !cmd.HasParent():
 		h.Example("Search for bugs with 200 seeds of each scenario.", "campaign --seeds 1-200")
-		h.Example("Show the examples and flags of a command.", "campaign --help")
 	case cmd.GroupID == groupSearch:
 		h = searchHelp(cmd.Name(), scenario)
 	case cmd.GroupID == groupSeedFile:
@@ -50,8 +49,7 @@ func (a *app) exampleScenario() string {
 func searchHelp(command, scenario string) (h subject.Help) {
 	switch command {
 	case "campaign":
-		h.Example("Run 2000 seeds of one scenario.", "campaign "+scenario+" --seeds 1-2000")
-		h.Example("Search for ten minutes, and keep the results for later campaigns.", "campaign --time 10m --store store")
+		h.Example("Search for ten minutes, and keep the results for later campaigns.", "campaign "+scenario+" --time 10m --store store")
 		h.Group("Runs", "seeds", "time", "shard", "set", "workers", "hang", "stop-at")
 		h.Group("Verdict", "known", "ignore", "max-inconclusive", "require-control")
 		h.Group("Output", "out", "shrink", "pages", "format", "verbose", "quiet")

@@ -83,7 +83,7 @@ func writeCauseAndSymptom(w io.Writer, v checker.Violation) {
 	title, text := "seen: ", v.WithoutRemark().Detail
 	switch {
 	case v.Parts.Locks != "" && m.Identity == "":
-		text = strings.TrimPrefix(text, v.Parts.Locks+". ")
+		text = names.AfterLocks(v.WithoutRemark())
 	case m.Identity != "" && !m.InTrial && v.Parts.Headline != "":
 		text = v.Parts.Headline + v.Parts.Advice
 	case v.Rule == "not-linearizable" && !m.InTrial && v.Parts.Advice == "" && v.Parts.Headline != "":

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
@@ -233,6 +234,11 @@ func writeKnownLines(w io.Writer, s *campaign.Summary, night *storedCampaign, sa
 		callers := callersOf(s, f.Identity)
 		if night != nil {
 			callers = append(callers, night.Callers(f.Identity))
+		}
+		for _, u := range s.Known {
+			if u.Finding == f.Identity && u.Callers != "" && names.JoinCallers(callers...) != u.Callers {
+				wrap(w, "  # ", "  # ", "Replace "+u.Place+" by this one: the call has a new caller.")
+			}
 		}
 		fmt.Fprintf(w, "  %s\n", strings.Join(said.knownLines(f.Identity, callers...), "\n  "))
 	}

@@ -26,7 +26,7 @@ type storeFlags struct {
 
 func (f *storeFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.dir, "store", "", "keep totals, findings and cases in this `folder`, replay its cases first, and resume from it if killed; see report and merge")
+	flags.StringVar(&f.dir, "store", "", "keep results for report in this `folder`, replay its cases first, and resume from it if killed")
 	flags.StringVar(&f.night, "night", "", "with --store: the `name` that all shards of a night share; the default is the date (UTC), or the last night if it has not ended")
 	flags.StringVar(&f.build, "build", "", "with --store: the `name` of the system under test, like a commit; the default is a hash of this program")
 	flags.DurationVar(&f.every, "checkpoint", 5*time.Minute, "with --store: the longest time between two checkpoints")

@@ -69,7 +69,11 @@ func (a *app) checkSetup(ctx context.Context, f *campaignFlags, show *progress) 
 		a.complain(fmt.Errorf("no seed file for the run without faults: %w", err))
 	}
 	var text strings.Builder
-	wrap(&text, "", "  ", a.paint(red, "A run without faults fails.")+" The cause is usually the setup, but can be a bug.")
+	head := a.paint(red, "A run without faults fails.")
+	if !report.violation.Harm.Deadlock {
+		head += " The cause is usually the setup, but can be a bug."
+	}
+	wrap(&text, "", "  ", head)
 	a.writeViolations(&text, res, "")
 	a.writeAdvice(&text, res, advice)
 	if report.File != "" {

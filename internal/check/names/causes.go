@@ -20,8 +20,9 @@ func IsMissingSync(name string) bool { return strings.HasPrefix(name, RuleMissin
 
 // These begin the marks of standstills.
 const (
-	deadlock = "a deadlock in "
-	heldLock = "a lock is held by "
+	deadlock   = "a deadlock in "
+	heldLock   = "a lock is held by "
+	leakedLock = "a lock is never released by "
 )
 
 // HasCause reports whether a name says which code is wrong. Any other name has only a symptom, which another bug can share.
@@ -45,9 +46,30 @@ func Deadlock(sites []LockSite) string {
 // HeldLock returns the mark of a standstill in which the holder of a lock waits for something else. waits is zero if it has ended.
 func HeldLock(holder, waits LockSite) string {
 	if waits.Function == "" {
-		return heldLock + holder.Function + ", which has ended" + calledBy(holder)
+		return leakedLock + holder.Function + calledBy(holder)
 	}
 	return heldLock + holder.Function + ", which waits in " + waits.Function + calledBy(holder, waits)
+}
+
+// RenameByLocks gives a standstill the mark of its locks. It is one finding, whichever request has first lacked a response.
+func RenameByLocks(v *checker.Violation, mark string) {
+	Rename(v, CommitA7cda2a8, mark)
+	if v.Rule == "no-final-reads" {
+		v.Rule = "no-progress"
+	}
+}
+
+// AfterLocks returns the detail of a violation without Parts.Locks.
+func AfterLocks(v checker.Violation) string {
+	return strings.TrimPrefix(v.Detail, v.Parts.Locks+". ")
+}
+
+// CauseOrLocks is Cause, or else the sentence about the locks of a standstill.
+func CauseOrLocks(v checker.Violation) string {
+	if v.MissingSync.Identity != "" || v.Parts.Locks == "" {
+		return Cause(v)
+	}
+	return sim.Printable(v.Parts.Locks) + "."
 }
 
 // calledBy names the callers that are not among the functions.

@@ -159,12 +159,12 @@ func (r *report) addResult(why *explain.Explanation) {
 	}
 	shows := r.Event(f.Shows)
 	r.add("## Seen", fmt.Sprintf("At %s, on %s:", seconds(shows.At), cmp.Or(shows.Proc, "the cluster")))
-	seen := f.Detail
+	seen := names.AfterLocks(f.Violation)
 	for _, part := range []string{f.Parts.OnCase, f.Parts.Advice, f.Parts.Operations} { // the steps have the operations
 		seen = strings.Replace(seen, part, "", 1)
 	}
 	r.add("> "+campaign.Markdown(seen), campaign.Markdown(why.Why), "Expected: "+campaign.Markdown(expected(f)))
-	if cause := names.Cause(f.Violation); cause != "" {
+	if cause := names.CauseOrLocks(f.Violation); cause != "" {
 		r.add("## Cause", campaign.Markdown(cause))
 	}
 }
@@ -204,8 +204,8 @@ func title(f record.Finding) string {
 	if isAssertion(f) {
 		return "An assertion fails: " + f.Mark
 	}
-	if f.Property == checker.Liveness && f.Mark == "" {
-		return "The cluster does not serve its clients"
+	if f.Property == checker.Liveness {
+		return strings.TrimSuffix("The cluster does not serve its clients: "+f.Mark, ": ")
 	}
 	return "Failure: " + cmp.Or(f.Parts.Headline, f.Mark, f.Rule)
 }

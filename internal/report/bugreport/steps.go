@@ -94,7 +94,7 @@ func whereItShows(steps []step) string {
 }
 
 // chosen keeps the last steps of each group, and the last successes and failures of each kind of request, because a failed one
-// can take effect too. A short case loses only early failures, retries and bulk writes.
+// can take effect too. It keeps the request after the last success, which may have stopped the server. A short case loses only early failures, retries and bulk writes.
 func chosen(all []step) (kept []step) {
 	const fitOnPage, ofEachOperation = 80, 2
 	room := [...]int{groupAlways: len(all), groupFault: 35, groupDelay: 12, groupRequest: 12, groupUnanswered: 5, groupNoise: 3, groupRetry: 5, groupTooEarly: 0, groupBulk: 0}
@@ -105,12 +105,19 @@ func chosen(all []step) (kept []step) {
 		}
 	}
 	later := map[step]int{} // by group and operation
-	for _, s := range slices.Backward(all) {
+	afterSuccess := -1
+	for i, s := range all {
+		if s.group == groupRequest {
+			afterSuccess = i + 1
+		}
+	}
+	for i, s := range slices.Backward(all) {
 		room[s.group]--
 		alike := step{group: s.group, operation: s.operation}
 		later[alike]++
 		isRequest := s.group == groupRequest || s.group == groupUnanswered
-		if room[s.group] >= 0 || isRequest && later[alike] <= ofEachOperation {
+		isFirstFailure := i == afterSuccess && (s.group == groupRetry || s.group == groupUnanswered)
+		if room[s.group] >= 0 || isFirstFailure || isRequest && later[alike] <= ofEachOperation {
 			kept = append(kept, s)
 		}
 	}

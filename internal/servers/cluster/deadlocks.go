@@ -20,7 +20,7 @@ const longWait = time.Second
 type lockWait struct {
 	text       string
 	mark       string // "" if the holder is unknown
-	isDeadlock bool
+	isDeadlock bool   // it cannot end
 }
 
 // locksIn returns each deadlock, and then each other long wait, the longest first. A lock that changes hands does not stop a
@@ -41,12 +41,12 @@ func locksIn(stacks string, standstill time.Duration) (waits []lockWait) {
 	waiting := slices.DeleteFunc(slices.Clone(all), isBrief)
 	slices.SortStableFunc(waiting, func(a, b *dump.Goroutine) int { return cmp.Compare(b.Waited, a.Waited) })
 	for _, g := range waiting {
-		var mark string
+		wait := lockWait{text: "a long wait for a lock: " + all.Explain(g)}
 		if took, holderWaits := g.LastHold(); took != nil && g.Waited >= standstill/2 {
-			mark = names.HeldLock(siteOf(took), siteOf(holderWaits))
+			wait.mark, wait.isDeadlock = names.HeldLock(siteOf(took), siteOf(holderWaits)), holderWaits == nil
 		}
-		if !slices.ContainsFunc(waits, func(w lockWait) bool { return w.mark == mark }) {
-			waits = append(waits, lockWait{text: "a long wait for a lock: " + all.Explain(g), mark: mark})
+		if !slices.ContainsFunc(waits, func(w lockWait) bool { return w.mark == wait.mark }) {
+			waits = append(waits, wait)
 		}
 	}
 	return waits
@@ -69,7 +69,7 @@ func (w *world) nameByLocks(v *checker.Violation) (others []checker.Violation) {
 			named.Parts.Locks = stage.NameOf(n.Proc) + " has " + wait.text
 			named.Detail = named.Parts.Locks + ". " + v.Detail
 			if wait.mark != "" {
-				names.Rename(&named, names.CommitA7cda2a8, wait.mark)
+				names.RenameByLocks(&named, wait.mark)
 			}
 			if !slices.ContainsFunc(all, func(o checker.Violation) bool { return o.Mark == named.Mark }) {
 				all = append(all, named)
