@@ -169,7 +169,7 @@ type MissingSync struct {
 type Harm struct {
 	LostWrite    bool `json:",omitempty"` // an acknowledged write is gone for good
 	OldRead      bool `json:",omitempty"` // a weaker promise for reads would permit the run
-	Deadlock     bool `json:",omitempty"` // goroutines of a server wait for each other, or for the lock of one that has ended
+	Deadlock     bool `json:",omitempty"` // goroutines wait for each other, or for a lock that is never released
 	WrongCas     bool `json:",omitempty"` // a cas has succeeded or was refused wrongly
 	AfterRestart bool `json:",omitempty"` // a server has restarted or got an empty disk in between, so it may be back at an older state
 }

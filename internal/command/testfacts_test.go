@@ -15,6 +15,10 @@ func TestFactsSortTheFailures(t *testing.T) {
 	compileOnce(t)
 	t.Run("the failing call", failingCallNamesTheFailure)
 	t.Run("limits", limitsAreOneEntry)
+	t.Run("bugs beside limits", bugsStayOutOfTheLimits)
+	t.Run("an open line", func(t *testing.T) {
+		simrun(t, cli.ExitViolation, sorted+"-count 60 -run Dots --out dots", "(1 distinct failure)")
+	})
 	t.Run("many messages", func(t *testing.T) {
 		simrun(t, cli.ExitViolation, sorted+"-run Flood --out flood", "TestFloodSecond of mine")
 	})
@@ -43,6 +47,32 @@ func limitsAreOneEntry(t *testing.T) {
 	}
 	simrun(t, cli.ExitViolation, sorted+"-run RefusedPanics --allow-timing --format json", `"class": "limit"`)
 	simrun(t, cli.ExitPass, sorted+"-run Refused -skip Flaky|"+skip, "1 passed")
+}
+
+func bugsStayOutOfTheLimits(t *testing.T) {
+	const heading = "== Tests that need something that the simulator lacks"
+	out := simrun(t, cli.ExitViolation, sorted+"-count 20 -run Lookup --store store --night one", "2 tests failed in each seed")
+	report := simrun(t, cli.ExitViolation, "report store", heading, "also: 1 other failure")
+	for _, text := range []string{out, report} {
+		bugs, _, _ := strings.Cut(text[strings.Index(text, "== "):], heading)
+		for _, bug := range []string{"an entry is lost", "the sum is wrong", "TestLookupAndDeadlock", "not in each seed"} {
+			if !strings.Contains(strings.Join(strings.Fields(bugs), " "), bug) {
+				t.Errorf("%q is not among the bugs:\n%s", bug, text)
+			}
+		}
+	}
+	if strings.Contains(out, "^TestLookupOfAnother$") {
+		t.Error(out)
+	}
+}
+
+func TestTheSkipOfALimitNamesTestsWithTheSameName(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{
+		"a_test.go":   `package mine; import ("os/exec"; "testing"); func TestStart(t *testing.T) { t.Fatal(exec.LookPath("sh")) }`,
+		"b/b_test.go": `package b; import "testing"; func TestStart(t *testing.T) {}`,
+	})
+	simrun(t, cli.ExitViolation, sorted+"./...", "it also skips TestStart of mine/b")
 }
 
 func failureAfterRestartShrinks(t *testing.T) {

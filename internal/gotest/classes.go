@@ -32,7 +32,7 @@ func (s *System) DelayLevel(seed uint64) int {
 func (s *System) Diagnose(c *scenarios.Case, res *scenarios.Result, stop sim.Stopper) (d summary.Diagnosis, alone *scenarios.Case) {
 	v := res.Violations[0]
 	e := s.newExperiment(v, slices.Concat(res.Violations, res.Known), stop)
-	if e.refusalIn(res) != "" {
+	if v.Limitations != "" { // without the other tests, a run shows whose they are
 		t, alone := e.reproduce(c, trace{}, func(*trace) bool { return true })
 		if refusal := e.refusalIn(t.result); refusal != "" && e.failsInOtherSeeds(*cmp.Or(alone, c)) {
 			return summary.Diagnosis{Class: summary.Limit, Test: v.Test, Reason: refusal}, alone

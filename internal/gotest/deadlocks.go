@@ -58,6 +58,7 @@ func (w *world) Looks(text string) bool {
 		if len(others) == 1 {
 			f.cause = causeOfWait(g)
 		}
+		f.waitsForLock = slices.ContainsFunc(others, (*dump.Goroutine).WaitsForLock)
 		tests := j.innermostOf(j.testOf(g))
 		switch {
 		case slices.Index(stuck, others[0]) < i:

@@ -19,12 +19,12 @@ type definition struct {
 	name, receiver string
 	file           string
 	lines          lineRange
-	uses           []string // a selector begins with a dot
+	uses           []string // a selector begins with a dot, and comes once more with the name before it
 	needsTest      bool
 	isFunction     bool
-	isOfOther      bool // module
+	callsHelper    bool
 	hasCall        bool
-	runsAtStart    bool
+	runsAtStart    bool // or another package calls it
 }
 
 type definitions []definition
@@ -37,10 +37,15 @@ func readPackage(files []native.File) (all definitions) {
 			continue
 		}
 		add := func(name, receiver string, node ast.Node) {
-			d := definition{name: name, receiver: receiver, file: path.Base(f.Name), isOfOther: strings.HasPrefix(f.Name, otherModules)}
+			d := definition{name: name, receiver: receiver, file: path.Base(f.Name)}
 			d.lines = lineRange{First: positions.Position(node.Pos()).Line, Last: positions.Position(node.End()).Line}
 			ast.Inspect(node, d.note)
-			_, d.isFunction = node.(*ast.FuncDecl)
+			function, isFunction := node.(*ast.FuncDecl)
+			d.isFunction, d.needsTest = isFunction, namesTest(node)
+			if isFunction { // a library of assertions has its own interface for a testing.T, and calls its Helper
+				isAssertion := d.callsHelper && !d.needsTest && strings.HasPrefix(f.Name, otherModules)
+				d.needsTest = isAssertion || namesTest(function.Type)
+			}
 			variable, isVariable := node.(*ast.ValueSpec)
 			onlyChecksType := isVariable && name == "_" && variable.Type != nil
 			d.runsAtStart = name == "main" || name == "init" || isVariable && d.hasCall && !onlyChecksType
@@ -76,26 +81,43 @@ func receiverOf(f *ast.FuncDecl) string {
 	return ""
 }
 
-// note takes a node of a definition. A library of assertions has its own interface for a testing.T, and calls its Helper.
+// namesTest reports whether a node has the type testing.T, or one like it.
+func namesTest(node ast.Node) bool {
+	for n := range ast.Preorder(node) {
+		if selector, ok := n.(*ast.SelectorExpr); ok && slices.Contains([]string{"T", "TB", "B", "F", "M"}, selector.Sel.Name) {
+			if pkg, ok := selector.X.(*ast.Ident); ok && pkg.Name == "testing" {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// note takes a node of a definition.
 func (d *definition) note(node ast.Node) (looksInside bool) {
 	switch n := node.(type) {
 	case *ast.Ident:
 		d.uses = append(d.uses, n.Name)
 	case *ast.CallExpr:
-		d.hasCall = true
+		method, isMethod := n.Fun.(*ast.SelectorExpr)
+		d.hasCall, d.callsHelper = true, d.callsHelper || isMethod && method.Sel.Name == "Helper"
 	case *ast.Field: // its name uses nothing
 		ast.Inspect(n.Type, d.note)
 		return false
 	case *ast.SelectorExpr:
-		if pkg, ok := n.X.(*ast.Ident); ok && pkg.Name == "testing" {
-			d.needsTest = d.needsTest || slices.Contains([]string{"T", "TB", "B", "F", "M"}, n.Sel.Name)
+		if pkg, ok := n.X.(*ast.Ident); ok {
+			d.uses = append(d.uses, pkg.Name+"."+n.Sel.Name)
 		}
-		d.needsTest = d.needsTest || d.isOfOther && n.Sel.Name == "Helper"
 		d.uses = append(d.uses, "."+n.Sel.Name)
 		ast.Inspect(n.X, d.note)
 		return false
 	}
 	return true
+}
+
+// isEntry reports whether a program or another package can begin with a function.
+func (d definition) isEntry() bool {
+	return d.isFunction && (token.IsExported(d.name) || d.name == "main")
 }
 
 // isReached reports whether a program can use a definition, if it uses these names.
@@ -128,6 +150,15 @@ func (all definitions) sorted() *sortedDefinitions {
 		return &sortedDefinitions{offered: all}
 	}
 	return s
+}
+
+// calledAs sorts the definitions of a package again, with the names that the tested code of other packages uses.
+func (s *sortedDefinitions) calledAs(pkg string, called map[string]bool) *sortedDefinitions {
+	all := slices.Concat(s.offered, s.forTests)
+	for i, d := range all {
+		all[i].runsAtStart = d.runsAtStart || d.receiver == "" && called[pkg+"."+d.name]
+	}
+	return all.sorted()
 }
 
 func (all definitions) functions() int {

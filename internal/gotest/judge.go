@@ -235,12 +235,13 @@ type failure struct {
 	order            *snapshot // nil for the current one
 	goroutine        uint64    // of a panic
 	isBeside         bool      // it is of a goroutine that does not run a test
+	waitsForLock     bool      // its test is stuck there
 }
 
 // violation returns the part of its violation that needs nothing else of the run.
 func (f failure) violation() checker.Violation {
 	v := checker.Violation{Property: checker.Test, Rule: f.rule, Test: f.test, Cause: f.cause}
-	v.Parts.Failure = f.text
+	v.Parts.Failure, v.Harm.Deadlock = f.text, f.waitsForLock
 	v.Detail = cmp.Or(f.test, "in no single test") + ": " + f.text
 	if call := logged.FindStringSubmatch("    " + f.text); call != nil {
 		v.Parts.Line = call[1] + ":" + call[2]

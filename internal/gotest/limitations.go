@@ -48,8 +48,9 @@ type limitationKey struct {
 }
 
 type limitationSubject struct {
-	name string
-	step uint64
+	name     string
+	step     uint64
+	isShared bool // other tests were running too
 }
 
 // isIn reports whether the text of an error names a path, a host or a program. Package exec quotes that.
@@ -82,13 +83,14 @@ func (w *world) noteLimitation(l linux.Limitation) {
 		key := limitationKey{start: w.agenda.starts, test: test, kind: l.Kind}
 		known := w.limitations[key]
 		if len(known) < mostSubjects && !slices.ContainsFunc(known, func(s limitationSubject) bool { return s.name == l.Subject }) {
-			w.limitations[key] = append(known, limitationSubject{name: l.Subject, step: w.stage.Kernel.Steps()})
+			w.limitations[key] = append(known, limitationSubject{name: l.Subject, step: w.stage.Kernel.Steps(), isShared: len(tests) > 1})
 		}
 	}
 }
 
 // limitationsOf returns checker.Violation.Limitations for a violation of the current start, and the lines of it that are
-// refusals. A limitation outside its test, or a missing file, is one only if the failure names the subject.
+// refusals. A limitation that may be of another test or of a subtest, or a missing file, is one only if the failure names the subject.
+// A data race or a deadlock is a bug, whatever has led to it.
 func (w *world) limitationsOf(v checker.Violation) (text string, refusals []string) {
 	test := v.Test
 	isMeant := func(other string) bool {
@@ -110,7 +112,8 @@ func (w *world) limitationsOf(v checker.Violation) (text string, refusals []stri
 			if isNamed || isOfSetup || isMeant(key.test) {
 				byKind[key.kind] = append(byKind[key.kind], sim.Printable(s.name))
 			}
-			if isNamed || isMeant(key.test) && !isMostlyHarmless {
+			isOwn := isMeant(key.test) && !s.isShared && !isInside(key.test, test)
+			if isBug := v.Harm.Deadlock || isOfGoroutines(v); !isBug && (isNamed || isOwn && !isMostlyHarmless) {
 				isRefusal[key.kind] = true
 			}
 		}
@@ -136,9 +139,9 @@ func (w *world) limitationsOf(v checker.Violation) (text string, refusals []stri
 	return text, refusals
 }
 
-// noteRefusals takes those before a violation. A data race or a deadlock is a bug, whatever has led to it.
+// noteRefusals takes those before a violation.
 func (w *world) noteRefusals(v checker.Violation, refusals []string) {
-	if refusals != nil && v.Rule != ruleRace && !isOfGoroutines(v) {
+	if refusals != nil {
 		w.refused.AddRefused(evidence.RefusedTest{Test: v.Test, Finding: names.Listed(v.Identity()), Refusal: strings.Join(refusals, "; ")})
 	}
 }

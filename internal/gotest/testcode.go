@@ -2,8 +2,8 @@ package gotest
 
 // Test code is what only tests use. A timeout in it can make a failure one of timing, so in doubt code counts as tested.
 //
-// A package is test code if the tests import it, and no other code does. In any other package, a function is test code if no
-// program can reach it without a testing.T.
+// A package is test code if the tests import it, and no other code does. Other modules can import a public package of the tested
+// module, so that is not enough for it. In any other package, a function is test code if no program can reach it without a testing.T.
 
 import (
 	"cmp"
@@ -53,6 +53,12 @@ func (s *System) testCodeWith(others otherPackages) testCode {
 	tested := imports.from(s.subjects(others, used, local)...)
 	folders := foldersOf(others.testCode(s.helperFolders(others)))
 	maps.Copy(folders, local)
+	called := map[string]bool{}
+	for name := range tested {
+		for _, d := range local[name].read().offered {
+			maps.Copy(called, setOf(d.uses))
+		}
+	}
 	code := testCode{Packages: map[string]bool{}, Lines: map[string][]lineRange{}}
 	for folder := range used {
 		importPath, isOther := strings.CutPrefix(folder, otherModules+"/")
@@ -63,7 +69,7 @@ func (s *System) testCodeWith(others otherPackages) testCode {
 			code.Packages[importPath] = true
 			continue
 		}
-		for _, d := range folders[folder].read().forTests {
+		for _, d := range folders[folder].read().calledAs(path.Base(importPath), called).forTests {
 			name := importPath + "/" + d.file
 			code.Lines[name] = append(code.Lines[name], d.lines)
 		}
@@ -72,16 +78,15 @@ func (s *System) testCodeWith(others otherPackages) testCode {
 }
 
 // subjects returns the folders that may have the code under test, apart from what they import. used has those in the build.
-// If the tested package has no function of its own, its tests are about a package that they import.
+// If the tested package exports no function of its own, its tests are about a package that they import.
 func (s *System) subjects(others otherPackages, used map[string]bool, local map[string]*sourceFolder) []string {
-	hasOwnCode := local[s.module.tested].read().offered.functions() > 0
+	hasOwnCode := slices.ContainsFunc(local[s.module.tested].read().offered, definition.isEntry)
 	all, hasLocalCode := []string{theCode}, hasOwnCode
 	for name, folder := range local {
 		isPublic := !strings.Contains(name+"/", "/internal/") // other modules can import it
-		isProduct := isPublic && (folder.hasTests || !used[name]) || used[name] && !hasOwnCode
-		if isProduct && !folder.mostlyNeedsTests() {
-			all = append(all, name)
-			hasLocalCode = hasLocalCode || used[name] && name != s.module.tested
+		isUnderTest := used[name] && !hasOwnCode && name != s.module.tested && !folder.mostlyNeedsTests()
+		if isPublic || isUnderTest {
+			all, hasLocalCode = append(all, name), hasLocalCode || isUnderTest
 		}
 	}
 	for folder, d := range others {
@@ -97,8 +102,7 @@ func (s *System) subjects(others otherPackages, used map[string]bool, local map[
 
 // sourceFolder is a package.
 type sourceFolder struct {
-	files       []native.File // without its tests
-	hasTests    bool
+	files       []native.File      // without its tests
 	definitions *sortedDefinitions // nil before read
 }
 
@@ -111,9 +115,7 @@ func foldersOf(files []native.File) map[string]*sourceFolder {
 		}
 		folder := cmp.Or(all[path.Dir(f.Name)], new(sourceFolder))
 		all[path.Dir(f.Name)] = folder
-		if strings.HasSuffix(f.Name, "_test.go") {
-			folder.hasTests = true
-		} else {
+		if !strings.HasSuffix(f.Name, "_test.go") {
 			folder.files = append(folder.files, f)
 		}
 	}

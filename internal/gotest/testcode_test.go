@@ -30,17 +30,24 @@ func (c *cluster) Wait() {} // a e2e
 func (s *Server) MustRun(t testing.TB) {} // a e2e
 func poll() {} // a e2e
 func retry() {} // none
+func Put(log any) { log.(testing.TB).Helper() } // none
+func Open(t testing.TB) {} // none
 func Serve() { testing.Testing(); backoff.Wait() } // none`,
-		"a/a_test.go":           `package a; import ("m/rig"; "m/client"; "m/sdk"; "m/must"; "other.org/eventually")`,
-		"e2e/e2e_test.go":       `package e2e; import ("m/a"; "m/rig"; "m/must"; "other.org/eventually")`,
+		"cmd/main.go":           "package main; import \"m/a\"; func main() { a.Open(nil) }",
+		"e2e/key.go":            "package e2e; func key() {}",
+		"internal/store/s.go":   "package store\nfunc Put() {} // a",
+		"lib/lib.go":            "package lib\nfunc Wait() {} // none",
+		"a/a_test.go":           `package a; import ("m/internal/rig"; "m/internal/store"; "m/lib"; "m/client"; "m/sdk"; "m/must"; "m/internal/be"; "other.org/eventually")`,
+		"e2e/e2e_test.go":       `package e2e; import ("m/a"; "m/internal/rig"; "m/internal/store"; "m/must"; "m/internal/be"; "other.org/eventually")`,
 		"testbed/bed.go":        "package testbed\nfunc Start() {} // none",
-		"rig/rig.go":            "package rig\nfunc Wait() {} // a",
-		"must/must.go":          "package must; import \"testing\"\nfunc Wait() {} // a e2e\nfunc Be(t *testing.T) {}",
+		"internal/rig/rig.go":   "package rig\nfunc Wait() {} // a",
+		"must/must.go":          "package must; import \"testing\"\nfunc Wait() {} // none\nfunc Be(t *testing.T) {} // a e2e",
+		"internal/be/be.go":     "package be; import \"testing\"\nfunc Wait() {} // a e2e\nfunc Be(t *testing.T) {} // a e2e",
 		"e2e/sizes.go":          "package e2e; const Size = 4",
 		"sdk/sdk.go":            "package sdk\nfunc Get() {} // none",
 		"sdk/sdk_test.go":       "package sdk",
 		"internal/backoff/b.go": "package backoff\nfunc Wait() {} // none",
-		"internal/other/o.go":   `package other; import "m/rig"`,
+		"internal/other/o.go":   `package other; import "m/internal/rig"`,
 		"vendor/x/x.go":         `package x; import "other.org/eventually"`,
 		"client/c.go":           "package client\nfunc Get() {} // none",
 		"proxy/p.go":            `package proxy; import "m/client"`,

@@ -30,7 +30,9 @@ type Tally struct {
 	Before   map[string][]string `json:"before,omitempty"`  // by identity: those of its last release, sorted
 	Callers  map[string]string   `json:"callers,omitempty"` // by identity: those of a missing sync
 	Causes   map[string]string   `json:"causes,omitempty"`  // by identity: names.BriefCause of one run
-	Naming   int                 `json:"naming,omitempty"`  // the NewestNaming of the program that has made the runs
+	// Refusals has the failures of Go tests that came in each seed after a refusal of the simulator: by identity, the refusal.
+	Refusals map[string]string `json:"refusals,omitempty"`
+	Naming   int               `json:"naming,omitempty"` // the NewestNaming of the program that has made the runs
 	// Simulator names the version of raftsim that has made the runs. Older checkpoints have none.
 	Simulator string `json:"simulator,omitempty"`
 	// Together splits Also by the finding for which the runs count. Its keys come from [Pair].
@@ -108,6 +110,7 @@ func (t *Tally) Add(other *Tally) {
 	combine(&t.Earlier, other.Earlier, sortedUnion)
 	combine(&t.Before, other.Before, sortedUnion)
 	combine(&t.Causes, other.Causes, func(a, b string) string { return max(a, b) })
+	combine(&t.Refusals, other.Refusals, func(a, b string) string { return max(a, b) })
 	combine(&t.Callers, other.Callers, func(a, b string) string { return names.JoinCallers(a, b) })
 	combine(&t.Formers, other.Formers, sortedUnion)
 	combine(&t.Former, other.Former, func(a, b string) string { return max(a, b) })

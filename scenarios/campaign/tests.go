@@ -221,11 +221,30 @@ func (s *Summary) correctClasses() {
 	for _, f := range s.Findings { // no experiment has shown that a crash is more than a consequence
 		first := slices.IndexFunc(s.Kept, func(k Kept) bool { return k.Identity == f.Follows })
 		later := slices.IndexFunc(s.Kept, func(k Kept) bool { return k.Identity == f.Identity && k.Diagnosis.Class == summary.Crash })
-		if first >= 0 && later >= 0 {
+		if first >= 0 && later >= 0 && s.Kept[first].Diagnosis.Class != summary.Limit { // that class needs its own experiments
 			d := &s.Kept[later].Diagnosis
 			d.Class, d.Reason = s.Kept[first].Diagnosis.Class, "in each of its runs, the test has failed before"
 		}
 	}
+	for i, k := range s.Kept {
+		if d := &s.Kept[i].Diagnosis; d.Class == summary.Limit && s.isRarerThanItsTest(k) {
+			d.Class, d.Reason = summary.Unsettled, "it follows a refusal of the simulator, but only in some seeds"
+		}
+	}
+}
+
+// isRarerThanItsTest reports whether the test of a finding has failed in another way in more runs.
+func (s *Summary) isRarerThanItsTest(k Kept) bool {
+	runsOf := func(k Kept) uint64 {
+		at := slices.IndexFunc(s.ByScenario, func(f Finding) bool { return f.Identity == k.Identity && f.Scenario == k.Scenario })
+		if at < 0 {
+			return 0
+		}
+		return s.ByScenario[at].Count
+	}
+	return slices.ContainsFunc(s.Kept, func(other Kept) bool {
+		return other.Scenario == k.Scenario && other.Diagnosis.Test == k.Diagnosis.Test && runsOf(other) > runsOf(k)
+	})
 }
 
 // sharesTime reports whether the search for a smaller case shares Config.Shrink with others of its class. A first try of Go

@@ -115,14 +115,14 @@ func (h *history) asked() (all []asked) {
 	return all
 }
 
-// aroundLastResponse returns the last operation that has a response, and the next one.
+// aroundLastResponse returns the last operation that has a response, if any, and the next one.
 func aroundLastResponse(all []asked) []asked {
 	for i, a := range slices.Backward(all) {
 		if a.end != nil && a.end.Kind == kind.Completed {
 			return all[i:min(i+2, len(all))]
 		}
 	}
-	return nil
+	return all[:min(1, len(all))]
 }
 
 func verbOf(invoked *record.Event) string {

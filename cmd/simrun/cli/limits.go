@@ -71,7 +71,25 @@ func (a *app) limitsEntry(s *campaign.Summary, e entry) (title, details string) 
 	if system, ok := scenario.Protocol.(interface{ SkipFlag([]string) string }); ok && len(tests) > 0 {
 		fmt.Fprintf(w, "  run the other tests with %s\n", system.SkipFlag(tests))
 	}
+	if others := a.namesakes(s, tests); others != nil {
+		writeItem(w, "give that flag only to their packages, because it also skips ", list(others))
+	}
 	return title, w.String()
+}
+
+// namesakes returns the tests that have one of some names, and that have run without a refusal.
+func (a *app) namesakes(s *campaign.Summary, tests []string) (all []string) {
+	refused := refusedTests(s)
+	for i, scenario := range s.Scenarios {
+		for _, test := range tests {
+			hasFailed := slices.ContainsFunc(s.Kept, func(k campaign.Kept) bool { return k.Scenario == scenario && k.Diagnosis.Test == test })
+			isRefused := slices.ContainsFunc(refused, func(t refusedTest) bool { return t.scenario == scenario && t.Test == test })
+			if !isRefused && (hasFailed || s.Totals[i].Evidence.Passed.Of(scenario+" "+test) > 0) {
+				all = append(all, test+" of "+a.packageOf(scenario))
+			}
+		}
+	}
+	return all
 }
 
 // writeRefusedMessages quotes the distinct failures, because a refusal need not be their cause.

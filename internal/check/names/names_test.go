@@ -63,3 +63,16 @@ func TestTheNameOfAMissingSync(t *testing.T) {
 		}
 	}
 }
+
+func TestLocksGiveOneNameToEachSymptom(t *testing.T) {
+	v := checker.Violation{Property: checker.Liveness, Rule: "no-final-reads"}
+	RenameByLocks(&v, Deadlock([]LockSite{{Function: "main.put"}}))
+	if got := Of(v); got != "LIVE/no-progress: a deadlock in main.put" {
+		t.Errorf("got %q", got)
+	}
+	const old = "LIVE/no-final-reads"
+	isCovered := Entry{Rule: old}.Covers(v) && Entry{Rule: old, Finding: old, Exact: true}.Covers(v)
+	if !isCovered || !Breaks(v, old) || !Has(v, old) {
+		t.Errorf("an older list or seed file no longer means %+v", v)
+	}
+}

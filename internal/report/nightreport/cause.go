@@ -23,6 +23,8 @@ type cause struct {
 	harm     summary.Harm
 	findings []*Finding // the worst first
 	runs     uint64
+	class    summary.Class // Limit or 0
+	refusals []string      // of that class
 }
 
 // harmNames are for Cause.Harm and for documents.
@@ -32,16 +34,26 @@ var harmNames = [...]string{
 }
 
 func worseFirst(a, b cause) int {
-	return cmp.Or(cmp.Compare(a.harm, b.harm), cmp.Compare(b.runs, a.runs))
+	return cmp.Or(cmp.Compare(a.class, b.class), cmp.Compare(a.harm, b.harm), cmp.Compare(b.runs, a.runs))
 }
 
 // causes groups the findings that count in a night with this tally: those that occur together in runs, those that
 // lead to the same violation, and those whose small cases have the same needs. It takes O(n²) for n findings.
 func causes(findings []Finding, t *store.Tally) (all []cause) {
+	limits := cause{harm: summary.FailedTest, class: summary.Limit}
 	for i := range findings {
-		if f := &findings[i]; f.Counts {
+		f := &findings[i]
+		switch refusal := t.Refusals[names.Listed(f.Identity)]; {
+		case !f.Counts:
+		case refusal != "":
+			limits.findings, limits.runs = append(limits.findings, f), max(limits.runs, f.Runs)
+			limits.refusals = append(limits.refusals, line("%s", refusal))
+		default:
 			all = append(all, cause{harm: harmOf(f), findings: []*Finding{f}, runs: f.Runs})
 		}
+	}
+	if limits.findings != nil {
+		all = append(all, limits)
 	}
 	slices.SortStableFunc(all, worseFirst)
 	sharing := make(map[string]*Finding) // by identity or needs
@@ -168,6 +180,7 @@ func (c cause) words() string {
 // parts names the other findings of a cause, and what its small cases need.
 func (c cause) parts() (parts []string) {
 	lead := c.findings[0]
+	parts = slices.Compact(slices.Sorted(slices.Values(c.refusals)))
 	for _, f := range c.findings {
 		if f.Cause != "" {
 			parts = append(parts, line("cause: %s", f.Cause))
@@ -181,7 +194,9 @@ func (c cause) parts() (parts []string) {
 		}
 		others = append(others, text)
 	}
-	if len(others) > 0 {
+	if len(others) > 0 && c.class == summary.Limit {
+		parts = append(parts, "also: "+count(len(others), "other failure")+" after such a refusal")
+	} else if len(others) > 0 {
 		parts = append(parts, line("also: %s", strings.Join(others, "; ")))
 	}
 	for _, f := range c.findings {

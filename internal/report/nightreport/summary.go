@@ -18,7 +18,7 @@ func (r *Report) Summary(o *Outline, details func(parts []string) string) *summa
 		s.Subject, s.Notes[0] = line("%s", strings.Join(r.Tested, "; ")), r.summary(nil)
 	}
 	for _, c := range r.causes[:min(len(r.causes), mostCauses)] {
-		s.Findings = append(s.Findings, summary.Finding{Harm: c.harm, Runs: c.runs, Text: c.words(), Details: details(c.parts())})
+		s.Findings = append(s.Findings, summary.Finding{Harm: c.harm, Class: c.class, Runs: c.runs, Text: c.words(), Details: details(c.parts())})
 	}
 	if more := len(r.causes) - mostCauses; more > 0 {
 		s.Notes = append(s.Notes, "Further causes: "+count(more, "cause")+" of no worse harm")

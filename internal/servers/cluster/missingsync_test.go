@@ -10,10 +10,13 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/report/bugreport"
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/machinecopy"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -220,12 +223,33 @@ func TestLocksNameAStandstill(t *testing.T) {
 		"lock-order":  "a deadlock in main.flush and main.put and main.serve and main.size",
 		"locks-twice": "a deadlock in main.serve and main.size, called by main.get",
 		"holds-lock":  "a lock is held by main.flush, which waits in main.flush",
+		"leaks-lock":  "a lock is never released by main.serve",
 	} {
 		v := withBugs(t, bug, writesAndDeletes...).Violations[0]
-		old := campaign.KnownEntry{Rule: v.Signature(), Finding: v.Signature() + ": without faults", Exact: true}
-		if v.Mark != want || !old.Matches("mixed", v) {
+		rule, _ := checker.SplitIdentity(names.In(v, names.CommitA7cda2a8))
+		old := campaign.KnownEntry{Rule: rule, Finding: rule + ": without faults", Exact: true}
+		if v.Identity() != "LIVE/no-progress: "+want || !old.Matches("mixed", v) || v.Harm.Deadlock == (bug == "holds-lock") {
 			t.Errorf("%s: %q, formerly %q", bug, v.Identity(), v.Older)
 		}
+	}
+}
+
+func TestALeakedLockIsExplainedOnce(t *testing.T) {
+	r := withBugs(t, "leaks-lock", writesAndDeletes...)
+	e, err := explain.FromRecord(r.record, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var text strings.Builder
+	e.Write(&text, explain.TextOptions{})
+	first, _, _ := strings.Cut(text.String(), "Who waits for whom")
+	hasFirstFailure := strings.Contains(e.Needs[len(e.Needs)-1], "it fails at")
+	if !strings.Contains(first, "The cause\n") || strings.Count(first, "a long wait for a lock") != 1 || !hasFirstFailure {
+		t.Error(text.String())
+	}
+	page := string(bugreport.Files(r.record, machinecopy.Moment{})[bugreport.FirstPage])
+	if !strings.HasPrefix(page, "# The cluster does not serve its clients: a lock is never released") || !strings.Contains(page, "## Cause") {
+		t.Error(page)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/report/faultname"
+	"raftsim/internal/report/summary"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -115,6 +116,7 @@ func (s *Shard) tallyOf(summary *campaign.Summary) (store.Tally, error) {
 			continue // it would have the counters of Raft, whatever its protocol is
 		}
 		t.Evidence.Add(&totals.Evidence)
+		t.Add(&store.Tally{Refusals: refusalsIn(totals, summary.Kept)})
 		v, err := s.config.Catalogue.Vocabulary(summary.Scenarios[i])
 		if err != nil {
 			return t, err
@@ -149,6 +151,20 @@ func (s *Shard) tallyOf(summary *campaign.Summary) (store.Tally, error) {
 		t.See(f)
 	}
 	return t, nil
+}
+
+// refusalsIn returns store.Tally.Refusals for one scenario.
+func refusalsIn(totals *campaign.Totals, kept []campaign.Kept) map[string]string {
+	all := map[string]string{}
+	for _, t := range totals.Evidence.RefusedIn(totals.Runs - totals.SecondRuns) {
+		all[t.Finding] = t.Refusal
+	}
+	for _, k := range kept {
+		if k.Diagnosis.Class != summary.Limit {
+			delete(all, names.Listed(k.Identity))
+		}
+	}
+	return all
 }
 
 // faultWords has the labels of the faults of real servers, and names those that they may get. A few runs do not

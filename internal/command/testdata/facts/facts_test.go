@@ -73,6 +73,43 @@ func TestRefusedAndFlaky(t *testing.T) {
 	}
 }
 
+func TestLookupInParallel(t *testing.T) {
+	t.Parallel()
+	time.Sleep(time.Second)
+	t.Fatal(shell())
+}
+
+func TestLookupOfAnother(t *testing.T) {
+	t.Parallel()
+	time.Sleep(time.Minute)
+	t.Fatal("an entry is lost")
+}
+
+func TestLookupInSubtest(t *testing.T) {
+	t.Run("skips", func(t *testing.T) { t.Skip(shell()) })
+	t.Error("the sum is wrong")
+}
+
+func TestLookupAndDeadlock(t *testing.T) {
+	var own sync.Mutex
+	shell()
+	own.Lock()
+	own.Lock()
+}
+
+func TestLookupAndPanic(t *testing.T) {
+	t.Error(shell())
+	if rand.Intn(4) > 0 {
+		panic("not in each seed")
+	}
+}
+
+func TestDots(t *testing.T) {
+	chatter(t, func(...any) { fmt.Print(".") })
+	time.Sleep(3 * time.Millisecond)
+	t.Error("wrong state:\nno leader\nan old term\na short log")
+}
+
 var isSetUp, isClosed bool
 
 func TestRestartSetsUp(t *testing.T) { isSetUp = true }
