@@ -1,6 +1,7 @@
 package store
 
-// A known entry that names only a symptom also hides a new bug with that symptom. If that bug is frequent, the rate shows it.
+// A known entry that names only a symptom also hides a new bug with that symptom. One for a missing sync covers each path that
+// follows its call without a sync. If the new bug is frequent, the rate shows it.
 
 import (
 	"fmt"
@@ -71,7 +72,7 @@ type ratedRuns struct {
 // compareRates takes a night. A rate that has grown does not join the earlier ones, so each later night reports it again.
 func (t *track) compareRates(c *contents, earlier map[setting][]*planFiles) {
 	t.Growth = nil
-	if t.Entry == nil || t.Entry.Callers != "" { // an entry with callers covers one bug
+	if t.Entry == nil {
 		return
 	}
 	for _, p := range c.plans {

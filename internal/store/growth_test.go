@@ -8,6 +8,7 @@ import (
 func TestAKnownFindingThatGrowsIsNews(t *testing.T) {
 	const symptom, cause = "LIN/not-linearizable: get saw an old value", "DUR/missing-sync: the write in main.put"
 	accepted := func(c *Checkpoint) { c.Plan.Known[0].Rate = Fraction{Num: 56, Den: 60} }
+	withCallers := func(c *Checkpoint) { c.Plan.Known[0].Callers = "5c1f0e" }
 	unlisted := func(hits uint64) change {
 		return func(c *Checkpoint) {
 			c.Plan.Known = nil
@@ -25,25 +26,25 @@ func TestAKnownFindingThatGrowsIsNews(t *testing.T) {
 		nights   []night
 		grows    bool
 	}{
-		"a new frequent bug":       {symptom, []night{{hits: 4}, {hits: 56}}, true},
-		"the night after it":       {symptom, []night{{hits: 4}, {hits: 56}, {hits: 55}}, true},
-		"after nights without it":  {symptom, []night{{hits: 1}, {}, {hits: 30}}, true},
-		"listed, but never seen":   {symptom, []night{{}, {hits: 30}}, true},
-		"listed with its bug":      {symptom, []night{{change: unlisted(0)}, {hits: 30}}, false},
-		"listed after a red night": {symptom, []night{{change: unlisted(0)}, {change: unlisted(30)}, {hits: 30}}, false},
-		"listed with a second bug": {symptom, []night{{change: unlisted(4)}, {hits: 56}}, true},
-		"a slow rise":              {symptom, []night{{hits: 4}, {hits: 8}, {hits: 15}, {hits: 29}}, true},
-		"after a partial fix":      {symptom, []night{{hits: 50}, {hits: 50}, {hits: 4}, {hits: 56}}, true},
-		"in a core":                {symptom, []night{{4, programs("")}, {56, programs("")}}, true},
-		"with another test":        {symptom, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Plan.Checks = map[string]Checks{"calm": {"TestB": "1"}} }}}, true},
-		"chance":                   {symptom, []night{{hits: 4}, {hits: 12}}, false},
-		"an accepted rate":         {symptom, []night{{hits: 4}, {hits: 56}, {hits: 55, change: accepted}}, false},
-		"the same programs":        {symptom, []night{{4, programs("a")}, {56, programs("a")}}, false},
-		"an upgrade of raftsim":    {symptom, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Tally.Simulator = "v2" }}}, false},
-		"other options":            {symptom, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Plan.Set = []string{"a=b"} }}}, false},
-		"more faults":              {symptom, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Plan.Scopes = map[string]Scope{"calm": {"fault kill": 1}} }}}, false},
-		"the fix of a known crash": {symptom, []night{{4, cut(55)}, {hits: 50}}, false},
-		"a finding with a cause":   {cause, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Plan.Known[0].Callers = "5c1f0e" }}}, false},
+		"a new frequent bug":        {symptom, []night{{hits: 4}, {hits: 56}}, true},
+		"the night after it":        {symptom, []night{{hits: 4}, {hits: 56}, {hits: 55}}, true},
+		"after nights without it":   {symptom, []night{{hits: 1}, {}, {hits: 30}}, true},
+		"listed, but never seen":    {symptom, []night{{}, {hits: 30}}, true},
+		"listed with its bug":       {symptom, []night{{change: unlisted(0)}, {hits: 30}}, false},
+		"listed after a red night":  {symptom, []night{{change: unlisted(0)}, {change: unlisted(30)}, {hits: 30}}, false},
+		"listed with a second bug":  {symptom, []night{{change: unlisted(4)}, {hits: 56}}, true},
+		"a slow rise":               {symptom, []night{{hits: 4}, {hits: 8}, {hits: 15}, {hits: 29}}, true},
+		"after a partial fix":       {symptom, []night{{hits: 50}, {hits: 50}, {hits: 4}, {hits: 56}}, true},
+		"in a core":                 {symptom, []night{{4, programs("")}, {56, programs("")}}, true},
+		"with another test":         {symptom, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Plan.Checks = map[string]Checks{"calm": {"TestB": "1"}} }}}, true},
+		"chance":                    {symptom, []night{{hits: 4}, {hits: 12}}, false},
+		"an accepted rate":          {symptom, []night{{hits: 4}, {hits: 56}, {hits: 55, change: accepted}}, false},
+		"the same programs":         {symptom, []night{{4, programs("a")}, {56, programs("a")}}, false},
+		"an upgrade of raftsim":     {symptom, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Tally.Simulator = "v2" }}}, false},
+		"other options":             {symptom, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Plan.Set = []string{"a=b"} }}}, false},
+		"more faults":               {symptom, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Plan.Scopes = map[string]Scope{"calm": {"fault kill": 1}} }}}, false},
+		"the fix of a known crash":  {symptom, []night{{4, cut(55)}, {hits: 50}}, false},
+		"a second path of one call": {cause, []night{{4, withCallers}, {56, withCallers}}, true},
 	} {
 		s := newStore(t)
 		for i, n := range c.nights {

@@ -132,7 +132,7 @@ func (c DiskCall) Named() []int {
 	}
 	for at := first + 1; at < len(c.Frames); at++ {
 		f := c.Frames[at]
-		isWrapper := f.passesOn(c.Verb) || f.isOfFile()
+		isWrapper := f.passesOn(c.Verb) || f.isOfFile() || f.repeats(c.Frames[first], c.Verb)
 		if !isWrapper && f.name() != c.Frames[first].name() {
 			return []int{first, at}
 		}
@@ -149,10 +149,19 @@ var fileMethods = map[string][]string{
 	"removal":  {"Remove", "RemoveAll"},
 }
 
-func (f Frame) passesOn(verb string) bool {
-	_, function, _ := strings.Cut(f.name(), ".")
-	function, _, _ = strings.Cut(function, ".")
-	return slices.Contains(fileMethods[verb], function)
+func (f Frame) passesOn(verb string) bool { return slices.Contains(fileMethods[verb], f.method()) }
+
+// repeats reports whether two layers have one of these methods under the same unexported name, such as flush.
+func (f Frame) repeats(inner Frame, verb string) bool {
+	isSame := func(method string) bool { return strings.EqualFold(method, f.method()) }
+	return isSame(inner.method()) && slices.ContainsFunc(fileMethods[verb], isSame)
+}
+
+// method returns the name without its type or package.
+func (f Frame) method() string {
+	_, method, _ := strings.Cut(f.name(), ".")
+	method, _, _ = strings.Cut(method, ".")
+	return method
 }
 
 // isOfFile reports whether a frame belongs to a writer, a file or a file system.
@@ -161,16 +170,8 @@ func (f Frame) isOfFile() bool {
 	return slices.ContainsFunc([]string{"writer", "file", "fs", "fileutil"}, func(suffix string) bool { return strings.HasSuffix(owner, suffix) })
 }
 
-// name keeps the number of a closure, because the handlers of a server are often closures of one function.
 func (f Frame) name() string {
-	function := strings.Replace(f.Function, f.Package, strings.ReplaceAll(f.Package, "-", "_"), 1) // Functions cuts at a hyphen
-	for name, closure := range panicstack.Functions([]string{function + "()", ""}, nil) {
-		if strings.HasPrefix(closure, ".func") {
-			return name + closure
-		}
-		return name
-	}
-	return f.Function
+	return panicstack.NameWithClosure(strings.Replace(f.Function, f.Package, strings.ReplaceAll(f.Package, "-", "_"), 1)) // it cuts at a hyphen
 }
 
 // Cause says in one sentence which sync is missing, or returns "".

@@ -50,6 +50,8 @@ func TestTheNameOfAMissingSync(t *testing.T) {
 		"a/db.(*Tx).writeMeta a/db.(*Tx).Commit":                                   "in Tx.writeMeta, called by Tx.Commit",
 		"main.(*fileWriter).Write main.(*bufferedWriter).Flush main.save main.run": "in bufferedWriter.Flush, called by main.save",
 		"a/raft.(*Sink).Close main.persist":                                        "in Sink.Close, called by main.persist",
+		"a/io.(*PageWriter).flush a/wal.(*encoder).flush a/wal.(*WAL).Save":        "in PageWriter.flush, called by WAL.Save",
+		"a/kv.(*store).put a/kv.(*replica).put main.serve":                         "in store.put, called by replica.put",
 		"a/go-kv.save main.put":                                                    "in go_kv.save, called by main.put",
 		"C.append_record C.main":                                                   "of N.log in C.append_record, called by C.main",
 	} {

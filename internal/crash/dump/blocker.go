@@ -3,6 +3,8 @@ package dump
 import (
 	"cmp"
 	"slices"
+
+	"raftsim/internal/crash/panicstack"
 )
 
 // Blocker follows the holders of locks from a goroutine on. It returns where the last one waits, or where it took its lock
@@ -56,14 +58,17 @@ func (c Cycle) Stacks() (all []Stack) {
 
 // Caller names the next function after Own outside the standard library, or returns "".
 func (s Stack) Caller() string {
-	own := s.Own().Name()
+	own := s.Own().NameWithClosure()
 	for _, f := range s {
-		if f.isOwn() && f.Name() != own && !wrapper.MatchString(f.Function) {
-			return f.Name()
+		if f.isOwn() && f.NameWithClosure() != own && !wrapper.MatchString(f.Function) {
+			return f.NameWithClosure()
 		}
 	}
 	return ""
 }
+
+// NameWithClosure is like Name: "main.main.func2".
+func (f Frame) NameWithClosure() string { return panicstack.NameWithClosure(f.Function) }
 
 // worstHold prefers a reader that is stuck.
 func (g *Goroutine) worstHold() hold {

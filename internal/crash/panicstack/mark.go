@@ -36,6 +36,18 @@ func Functions(lines []string, skip func(line string) bool) iter.Seq2[string, st
 	}
 }
 
+// NameWithClosure returns the name of a function as Functions does. It keeps the number of a closure, because the handlers of a
+// server are often closures of one function.
+func NameWithClosure(function string) string {
+	for name, closure := range Functions([]string{function + "()", ""}, nil) {
+		if strings.HasPrefix(closure, ".func") {
+			return name + closure
+		}
+		return name
+	}
+	return function
+}
+
 // functionName returns "Raft.step" and ".func1" for "a/raft.(*Raft).step.func1(0x1)", and "raft.open" for a function without a receiver.
 func functionName(line string) (name, closure string) {
 	name = line[:max(strings.LastIndexByte(line, '('), 0)]

@@ -89,7 +89,7 @@ func (s *Stack) Checksum() string {
 	var keys []string
 	for _, c := range calls {
 		if c.IsInC() { // its key has an offset
-			keys = append(keys, c.Function)
+			keys = append(keys, fmt.Sprintln(c.Function, ps.symbols.EarlierCalls(c.Frame)))
 		} else {
 			keys = append(keys, ps.symbols.Key(c.Frame))
 		}

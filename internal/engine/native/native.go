@@ -157,6 +157,7 @@ type Signal int
 
 // These are the signals that an operator sends.
 const (
+	SIGABRT Signal = 6
 	SIGKILL Signal = 9
 	SIGTERM Signal = 15
 )

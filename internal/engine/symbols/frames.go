@@ -15,7 +15,8 @@ type Frame struct {
 	Line           int
 	Offset         uint64 // in place of the line for C: that of the return address in its function
 
-	body, callee body // callee has no name if the innermost call is indirect
+	address      uint64 // for C: the return address
+	body, callee body   // callee has no name if the innermost call is indirect
 }
 
 // Frames returns the frames of some return addresses, from the innermost one on. Each list belongs to one address.

@@ -25,6 +25,7 @@ type Object struct {
 	Hooks  []abi.SimHook // for a library at the address 0
 
 	name         string
+	content      io.ReaderAt
 	segments     []elf.ProgHeader // with code
 	symbols      []symbol
 	descriptions []description
@@ -50,11 +51,12 @@ func (t *Table) Add(name string, content io.ReaderAt) *Object {
 	static, _ := f.Symbols() // a file may lack either table
 	dynamic, _ := f.DynamicSymbols()
 	o := t.add(name, f, append(static, dynamic...))
+	o.content = content
 	if standardLibrary.MatchString(name) {
 		o.library = extent{to: 1 << originShift}
 		o.Hooks = hooksIn(f, dynamic)
 	} else if needed, _ := f.ImportedLibraries(); len(needed) == 0 {
-		o.Hooks = o.staticHooks(content)
+		o.Hooks = o.staticHooks()
 	}
 	return o
 }
@@ -103,14 +105,14 @@ func kindOfHook(name string) int {
 	return slices.IndexFunc(abi.Hooked[:], func(names []string) bool { return slices.Contains(names, name) })
 }
 
-func (o *Object) staticHooks(content io.ReaderAt) (hooks []abi.SimHook) {
+func (o *Object) staticHooks() (hooks []abi.SimHook) {
 	hasGlibc := o.library != extent{}
 	for _, s := range o.symbols {
 		kind := kindOfHook(s.name)
 		if kind < 0 || kind == abi.SimHookSpinLock && !hasGlibc {
 			continue
 		}
-		if length := o.movableAt(content, s.from); length > 0 {
+		if length := o.movableAt(s.from); length > 0 {
 			hooks = append(hooks, abi.SimHook{Kind: uint64(kind), Value: s.from, First: uint64(length)})
 		}
 	}
@@ -118,14 +120,10 @@ func (o *Object) staticHooks(content io.ReaderAt) (hooks []abi.SimHook) {
 }
 
 // movableAt returns the length of an instruction if it also works at another address, and otherwise 0.
-func (o *Object) movableAt(content io.ReaderAt, address uint64) int {
+func (o *Object) movableAt(address uint64) int {
 	const endbr64, longest, mode = "\xf3\x0f\x1e\xfa", 15, 64
-	i := slices.IndexFunc(o.segments, func(s elf.ProgHeader) bool { return address-s.Vaddr < s.Filesz })
-	if i < 0 {
-		return 0
-	}
-	code := make([]byte, longest)
-	if _, err := content.ReadAt(code, int64(address-o.segments[i].Vaddr+o.segments[i].Off)); err != nil {
+	code := o.codeAt(address, longest)
+	if code == nil {
 		return 0
 	}
 	if strings.HasPrefix(string(code), endbr64) { // the decoder lacks it
@@ -136,6 +134,41 @@ func (o *Object) movableAt(content io.ReaderAt, address uint64) int {
 		return 0
 	}
 	return instruction.Len
+}
+
+// codeAt returns nil if the file lacks these bytes.
+func (o *Object) codeAt(address, length uint64) []byte {
+	i := slices.IndexFunc(o.segments, func(s elf.ProgHeader) bool { return address-s.Vaddr < s.Filesz })
+	if i < 0 {
+		return nil
+	}
+	code := make([]byte, length)
+	if _, err := o.content.ReadAt(code, int64(address-o.segments[i].Vaddr+o.segments[i].Off)); err != nil {
+		return nil
+	}
+	return code
+}
+
+// EarlierCalls counts the earlier calls of the same callee in the function of a frame outside Go. Unlike its offset, that outlasts
+// most edits of the function. It is 0 for an indirect call.
+func (t *Table) EarlierCalls(f Frame) (count int) {
+	start := f.address%(1<<originShift) - f.Offset
+	code := t.objects[f.address>>originShift].codeAt(start, f.Offset)
+	calleeAt := func(at int) (offset int64, isCall bool) {
+		distance, isCall := amd64.distance(code[at:])
+		return int64(at) + distance, isCall
+	}
+	last := len(code) - sizeOfCALL
+	if last < 0 {
+		return 0
+	}
+	callee, isDirect := calleeAt(last)
+	for at := range last {
+		if other, isCall := calleeAt(at); isDirect && isCall && other == callee {
+			count++
+		}
+	}
+	return count
 }
 
 // AddressOf returns the address that the file gives to the start of a range of its bytes, or false if no code begins in that range.
@@ -168,7 +201,7 @@ func (t *Table) FrameOfC(address uint64) (f Frame, rule abi.SimRule, ok bool) {
 	}
 	name := plainName(function.name)
 	rule.IsLibrary = o.library.compare(pc) == 0 || ofLibrary.MatchString(name)
-	f = Frame{Function: PackageC + "." + name, File: o.name, Offset: pc + 1 - function.from}
+	f = Frame{Function: PackageC + "." + name, File: o.name, Offset: pc + 1 - function.from, address: address}
 	if rule.IsLibrary { // the readers of stacks then treat it like the runtime of Go
 		f.Function, f.File = "runtime."+f.Function, "runtime/"+f.File
 	}

@@ -66,7 +66,8 @@ func Open(path string) (*Table, error) {
 		count: int(word(0)), names: all[word(3):], units: all[word(4):], files: all[word(5):], values: all[word(6):], functions: all[word(7):],
 		data: data[symbols[at].Value-home.Addr:], text: code[textAt-text.Addr:], textAt: textAt, code: set, read: map[int]*function{},
 	}
-	t.add("program", f, slices.DeleteFunc(symbols, func(s elf.Symbol) bool { return t.find(s.Value) >= 0 }))
+	o := t.add("program", f, slices.DeleteFunc(symbols, func(s elf.Symbol) bool { return t.find(s.Value) >= 0 }))
+	o.content, o.segments = bytes.NewReader(code), []elf.ProgHeader{{Vaddr: text.Addr, Filesz: uint64(len(code))}}
 	return t, nil
 }
 

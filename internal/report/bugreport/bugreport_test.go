@@ -55,6 +55,16 @@ func TestThePageBeginsWithTheHarm(t *testing.T) {
 	}
 }
 
+func TestLocksAreTheCauseOfAStandstill(t *testing.T) {
+	w := new(record.Writer)
+	w.AddProcess(1, "server")
+	w.Add(1, kind.Command, "", "args", []string{"server"})
+	v := checker.Violation{Property: checker.Liveness, Rule: "no-progress", Mark: "a deadlock in main.put", Detail: "n1 has a deadlock. c1 waits"}
+	v.Parts.Locks, v.Parts.Headline = "n1 has a deadlock", "without faults"
+	files := Files(w.Finish(record.Summary{Verdict: "violation", Findings: []record.Finding{{Violation: v}}}), machinecopy.Moment{})
+	mustHave(t, files, "# The cluster does not serve its clients: a deadlock in main.put\n", "> c1 waits\n", "## Cause\n\nn1 has a deadlock.\n")
+}
+
 func TestFaultsAreActions(t *testing.T) {
 	files := filesOf(false, func(w *record.Writer) {
 		w.Add(1, kind.Goroutine, "", "position", "db/tx.go:57", "for", 1500*time.Microsecond)

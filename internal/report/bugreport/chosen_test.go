@@ -13,3 +13,10 @@ func TestARareRequestIsShownAlthoughItFails(t *testing.T) {
 		t.Errorf("got %v", kept)
 	}
 }
+
+func TestTheRequestAfterTheLastSuccessIsShown(t *testing.T) {
+	success, first := step{group: groupRequest}, step{group: groupRetry, text: "it leaks a lock"}
+	if kept := chosen(append([]step{success, first}, slices.Repeat([]step{{group: groupRetry}}, 40)...)); kept[1] != first {
+		t.Errorf("got %v", kept)
+	}
+}

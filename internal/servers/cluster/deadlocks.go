@@ -56,7 +56,7 @@ func siteOf(s dump.Stack) names.LockSite {
 	if s == nil {
 		return names.LockSite{}
 	}
-	return names.LockSite{Function: s.Own().Name(), Caller: s.Caller()}
+	return names.LockSite{Function: s.Own().NameWithClosure(), Caller: s.Caller()}
 }
 
 // nameByLocks adds the first wait to the violation of a standstill. Any other one may be the cause as well, so each gets a copy.

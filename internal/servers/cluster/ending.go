@@ -40,7 +40,8 @@ const linesOfAnExit = 10
 func (n *node) ending(exit native.Exit) ending {
 	byOutput, fault := n.endingByOutput(exit), n.life.process.HandledFault()
 	crash := logs.FaultCrash(int(fault.Signal), fault.Stack)
-	if crash == nil || crash.Mark == byOutput.mark {
+	isNamedAbort := fault.Signal == native.SIGABRT && byOutput.bySignal // that name also has its message
+	if crash == nil || isNamedAbort || crash.Mark == byOutput.mark {
 		return byOutput
 	}
 	e := foreignCrash(exit, crash)

@@ -4,7 +4,7 @@ package cluster
 // take: one spares its oldest lost calls, and later ones take nothing. So it equals the run up to that power loss. Bisection
 // finds the call without which the run fails, and with which it passes.
 //
-// Two rules keep other bugs from that name. The call must lack a sync (files.Call.LacksSync). And a trial can pass by luck,
+// Two rules keep other bugs from that name. The call must lack a sync (shown.lacksSync). And a trial can pass by luck,
 // because the server goes another way after its restart. So both results must also hold in placebo trials, which go another
 // way on purpose.
 //
@@ -20,6 +20,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/servers/workload"
 	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
@@ -51,8 +52,14 @@ type syncSearch struct {
 // shown is a violation of a run or a trial.
 type shown struct {
 	checker.Violation
-	at    sim.Time
-	until sim.Time // a trial can show it until then
+	at     sim.Time
+	until  sim.Time        // a trial can show it until then
+	writes []workload.Span // the acknowledged ones that it names
+}
+
+// lacksSync reports whether a lost call can be the cause.
+func (v shown) lacksSync(c *files.Call) bool {
+	return c.LacksSync || slices.ContainsFunc(v.writes, func(w workload.Span) bool { return c.LacksSyncIn(int64(w.Began), int64(w.Ended)) })
 }
 
 // tried is the result of a trial.
@@ -66,7 +73,7 @@ type tried struct {
 func (w *world) shownIn(o *runs.Outcome) (all []shown) {
 	for _, v := range o.Violations {
 		at, isInFaults := w.workload.When(v)
-		s := shown{Violation: v, at: at, until: sim.Never}
+		s := shown{Violation: v, at: at, until: sim.Never, writes: w.workload.WritesOf(v)}
 		if isInFaults && v.Property != checker.Liveness && v.Property != checker.Bound {
 			s.until = at.Add(timeoutsOfATrial * w.file.Timeout)
 		}
@@ -126,27 +133,28 @@ func (t tried) newIn(lossless tried) *shown {
 type suspect struct {
 	loss        int
 	first, last *files.Call
+	lacksSync   bool
 }
 
 // suspectsBefore returns the lost calls in the order in which trials spare them: those of the newest power loss first.
-func (t *syncTrial) suspectsBefore(at sim.Time) (all []suspect) {
+func (t *syncTrial) suspectsBefore(v shown) (all []suspect) {
 	for i, loss := range slices.Backward(t.losses) {
 		for j, c := range loss.lost {
-			switch {
-			case loss.at > at:
-			case j > 0 && haveSameBlame(loss.lost[j-1], c):
+			switch next := (suspect{loss: i + 1, first: c, last: c, lacksSync: v.lacksSync(c)}); {
+			case loss.at > v.at:
+			case j > 0 && haveSameBlame(all[len(all)-1], next):
 				all[len(all)-1].last = c
 			default:
-				all = append(all, suspect{loss: i + 1, first: c, last: c})
+				all = append(all, next)
 			}
 		}
 	}
 	return all
 }
 
-func haveSameBlame(a, b *files.Call) bool {
-	isSameCall := a.Caller == b.Caller && a.Verb == b.Verb && a.Path == b.Path
-	return a.LacksSync == b.LacksSync && (isSameCall || !a.LacksSync)
+func haveSameBlame(a, b suspect) bool {
+	isSameCall := a.last.Caller == b.last.Caller && a.last.Verb == b.last.Verb && a.last.Path == b.last.Path
+	return a.lacksSync == b.lacksSync && (isSameCall || !a.lacksSync)
 }
 
 // cause is a missing sync that trials have shown.
@@ -160,8 +168,8 @@ type cause struct {
 // find looks for the cause of a violation. trace is its run with stacks, at least until that violation. mayBeOther says that
 // no loss has caused it, so a later violation is worth a try.
 func (s *syncSearch) find(v shown, trace *syncTrial) (found *cause, mayBeOther bool) {
-	suspects := trace.suspectsBefore(v.at)
-	if !slices.ContainsFunc(suspects, func(c suspect) bool { return c.last.LacksSync }) {
+	suspects := trace.suspectsBefore(v)
+	if !slices.ContainsFunc(suspects, func(c suspect) bool { return c.lacksSync }) {
 		return nil, true
 	}
 	sparing := func(b border) tried { return s.try(&syncTrial{border: b, durable: s.durable, until: v.until}) }
@@ -182,7 +190,7 @@ func (s *syncSearch) find(v shown, trace *syncTrial) (found *cause, mayBeOther b
 		}
 	}
 	call := suspects[0]
-	if !call.last.LacksSync {
+	if !call.lacksSync {
 		return nil, false
 	}
 	found = &cause{MissingSync: trace.missingSync(call.last, trace.losses[call.loss-1]), target: v, lossless: lossless}

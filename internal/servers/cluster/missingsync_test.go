@@ -13,10 +13,8 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/dev/testlevel"
-	"raftsim/internal/report/bugreport"
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/kind"
-	"raftsim/internal/run/machinecopy"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -100,6 +98,15 @@ func TestAnExperimentNamesEachMissingSync(t *testing.T) {
 	} {
 		if got := withBugs(t, bugs, append(writesAndDeletes, lossOfPower)...).findings(); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", bugs, got, want)
+		}
+	}
+}
+
+func TestTheSyncOfALaterWriteDoesNotHideAMissingOne(t *testing.T) {
+	for at := 44000; at < 46000; at += 500 { // during the second put, which syncs the folder
+		r := withBugs(t, "first-rename", writesAndDeletes[0], writesAndDeletes[1], fmt.Sprintf("power-at n1 #0 = at %dus for 10ms", at))
+		if got := r.findings(); !slices.Equal(got, []string{lostRename}) {
+			t.Errorf("at %dµs: %q", at, got)
 		}
 	}
 }
@@ -222,6 +229,7 @@ func TestLocksNameAStandstill(t *testing.T) {
 	for bug, want := range map[string]string{
 		"lock-order":  "a deadlock in main.flush and main.put and main.serve and main.size",
 		"locks-twice": "a deadlock in main.serve and main.size, called by main.get",
+		"closure":     "a deadlock in main.main.func1 and main.size",
 		"holds-lock":  "a lock is held by main.flush, which waits in main.flush",
 		"leaks-lock":  "a lock is never released by main.serve",
 	} {
@@ -246,10 +254,6 @@ func TestALeakedLockIsExplainedOnce(t *testing.T) {
 	hasFirstFailure := strings.Contains(e.Needs[len(e.Needs)-1], "it fails at")
 	if !strings.Contains(first, "The cause\n") || strings.Count(first, "a long wait for a lock") != 1 || !hasFirstFailure {
 		t.Error(text.String())
-	}
-	page := string(bugreport.Files(r.record, machinecopy.Moment{})[bugreport.FirstPage])
-	if !strings.HasPrefix(page, "# The cluster does not serve its clients: a lock is never released") || !strings.Contains(page, "## Cause") {
-		t.Error(page)
 	}
 }
 

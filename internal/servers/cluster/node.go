@@ -120,7 +120,8 @@ func (w *world) addNode(id sim.ProcID) *node {
 		n.Disk.WatchFailedSyncs(n.noteFailedSync)
 	}
 	n.files = files.New(files.Config{
-		Disk: n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(nemesis.Moment(op)) },
+		TimeOfRun: func() int64 { return int64(w.stage.Kernel.Now()) },
+		Disk:      n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(nemesis.Moment(op)) },
 		MapsCache: w.switches.MapsCache, Discards: n.seeDiscard, Caller: n.callers(),
 	})
 	n.sockets = sockets.New(sockets.Config{

@@ -106,6 +106,9 @@ func (t *syncTrial) diskCall(c *files.Call) names.DiskCall {
 	return call
 }
 
+// mostShownCalls bounds checker.MissingSync.Stack.
+const mostShownCalls = 7
+
 // missingSync describes a call that a power loss has undone.
 func (t *syncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSync {
 	call := t.diskCall(c)
@@ -121,10 +124,11 @@ func (t *syncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSy
 	first := frames[named[0]]
 	m.Function, m.File, m.Line = first.Name(), path.Base(first.File), first.Line
 	var shown []string
-	for at, f := range frames {
-		if at == 0 || slices.Contains(named, at) || slices.Contains(named, at-1) {
-			shown = append(shown, f.String())
-		}
+	for _, f := range frames[:min(slices.Max(named)+2, len(frames))] { // the sync can belong to a wrapper, too
+		shown = append(shown, f.String())
+	}
+	if extra := len(shown) - mostShownCalls; extra > 0 {
+		shown = slices.Replace(shown, 1, extra+2, "...")
 	}
 	m.Stack = strings.Join(shown, ", called by ")
 	return m

@@ -119,3 +119,11 @@ func TestAFaultNamesACrashWhateverItsHandlerDoes(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAbortNamesACrashAlthoughItsHandlerExits(t *testing.T) {
+	for text, function := range map[string]string{"1": "first_abort", "2": "second_abort"} {
+		if v, _ := failInC(t, "hides-abort", text, "").Primary(); !strings.HasPrefix(v.Mark, "SIGABRT, in C."+function) {
+			t.Errorf("%s: %q", function, v.Identity())
+		}
+	}
+}

@@ -191,6 +191,19 @@ func (run *runState) VerbOf(client, number uint64) string {
 	return ""
 }
 
+// Span has the times of a request and of its response.
+type Span struct{ Began, Ended sim.Time }
+
+// WritesOf returns the acknowledged writes that a violation names.
+func (run *runState) WritesOf(v checker.Violation) (all []Span) {
+	for _, named := range v.Against.Operations {
+		if o := run.numbered(named.Client, named.Seq); o != nil && o.outcome == answered && !o.isRead() {
+			all = append(all, Span{Began: o.began, Ended: o.ended})
+		}
+	}
+	return all
+}
+
 // Read says which server has responded to a read, and between which steps.
 type Read struct {
 	Server       sim.ProcID

@@ -41,9 +41,17 @@ type Call struct {
 	data  []byte // the end of span; the bytes before it are zeros
 	size  int64  // of the file afterwards
 
-	sync       vfs.Ticket // the first one that covers it, or 0
-	isFollowed bool       // by a packet of its process
-	isLost     bool
+	sync vfs.Ticket // the first one that covers it, or 0
+	// These are the times of the last sync of its file or of a folder before it, of the call, and of the sync that covers it.
+	earlierSyncAt, at, syncAt int64
+	isFollowed                bool // by a packet of its process
+	isLost                    bool
+}
+
+// LacksSyncIn reports whether the call belongs to a request that has got its response without any sync. A sync that has begun
+// since then is that of a later request.
+func (c *Call) LacksSyncIn(request, response int64) bool {
+	return c.earlierSyncAt < request && request <= c.at && c.at < response && response <= c.syncAt
 }
 
 // callLog is a part of FS. It is empty without Config.Caller.
@@ -52,11 +60,17 @@ type callLog struct {
 	all    []*Call      // since the last power loss
 	unsent int          // the first of them that no packet has followed
 	kept   func([]bool) // during a power loss
+
+	folderSyncAt int64 // of the last one
 }
 
 func (fs *FS) noteCall(c Call) *Call {
 	fs.calls.count++
 	c.Number, c.life = fs.calls.count, fs.life
+	c.at, c.earlierSyncAt = fs.config.TimeOfRun(), c.inode.syncAt
+	if c.Verb.ChangesName() {
+		c.earlierSyncAt = fs.calls.folderSyncAt
+	}
 	if c.Verb != Store { // the process has made it at an unknown time
 		c.Caller = fs.config.Caller()
 	}
@@ -91,10 +105,14 @@ func (fs *FS) noteSync(n *inode, s syncing, ticket vfs.Ticket) {
 	if fs.config.Caller == nil {
 		return
 	}
+	now := fs.config.TimeOfRun()
 	cover := func(c *Call) {
 		if c.sync == 0 {
-			c.sync = ticket
+			c.sync, c.syncAt = ticket, now
 		}
+	}
+	if s.file == nil {
+		fs.calls.folderSyncAt = now
 	}
 	for i := range fs.journal {
 		c := &fs.journal[i]
@@ -106,6 +124,7 @@ func (fs *FS) noteSync(n *inode, s syncing, ticket vfs.Ticket) {
 	if s.file == nil {
 		return
 	}
+	s.file.syncAt = now
 	for _, c := range s.file.calls {
 		hasCall := func(span disk.Span) bool { return span.From <= c.span.To-int64(len(c.data)) && c.span.To <= span.To }
 		if s.spans == nil || c.Verb == Resize || slices.ContainsFunc(s.spans, hasCall) {

@@ -16,6 +16,7 @@ import (
 func watched(t fataler, model Model, faults ...sim.Disturbance) *machine {
 	m, callers := newMachine(t, model, faults...), 0
 	m.config.Caller = func() int { callers++; return callers }
+	m.config.TimeOfRun = func() int64 { return 0 }
 	return m
 }
 
@@ -58,6 +59,28 @@ func TestWhichLostCallsLackASync(t *testing.T) {
 		}
 		if strings.Join(got, ", ") != want {
 			t.Errorf("%s: got %q, want %q", script, got, want)
+		}
+	}
+}
+
+// The steps come at the times 10, 20 and so on. A request lasts from 15 to 35.
+func TestTheSyncOfALaterRequestExcusesNoCall(t *testing.T) {
+	for script, want := range map[string]bool{
+		"sync a; write a new; sync b; begin a":         true,
+		"sync /; mv a c; sync b; begin /":              true,
+		"sync b; write a new; begin a":                 false, // the response has come after that sync began
+		"sync b; sync a, write a new; sync b; begin a": false, // the request may have had its own sync
+	} {
+		m, now := watched(t, POSIX), int64(0)
+		m.config.TimeOfRun = func() int64 { return now }
+		m.do("write a old; sync a; write b old; sync b; sync /")
+		for step := range strings.SplitSeq(script, ";") {
+			now += 10
+			m.do(strings.ReplaceAll(step, ",", ";"))
+		}
+		lost := m.LosePower(m.disk.PowerLoss, func(*Call) bool { return false })
+		if len(lost) != 1 || lost[0].LacksSync || lost[0].LacksSyncIn(15, 35) != want {
+			t.Errorf("%s: %+v", script, lost)
 		}
 	}
 }

@@ -50,7 +50,8 @@ type Config struct {
 	// returns EIO; after OpSynced, the process never hears of the sync.
 	Moment func(Op) (alive bool)
 	// Caller returns a number for the code that makes the current call. If it is nil, LosePower knows no calls.
-	Caller func() int
+	Caller    func() int
+	TimeOfRun func() int64 // in nanoseconds; it is needed with Caller
 	// Discards is called when a call removes, replaces or cuts a file with synced bytes. If no file was ever synced, all bytes
 	// count. It may be nil.
 	Discards func()

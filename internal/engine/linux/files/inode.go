@@ -34,7 +34,8 @@ type inode struct {
 	// The newest change of names when the inode last changed, and when its size or its blocks did.
 	touched, grown uint64
 
-	calls []*Call // that have changed its bytes, and that no sync has made durable
+	calls  []*Call // that have changed its bytes, and that no sync has made durable
+	syncAt int64   // when its last sync began; only with Config.Caller
 
 	locks    []lock
 	mappings []*Mapping

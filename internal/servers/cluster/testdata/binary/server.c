@@ -77,6 +77,9 @@ static void on_fault(int number) {
 __attribute__((noinline)) void first_fault(void) { *(volatile char *)8 = 1; }
 __attribute__((noinline)) void second_fault(void) { *(volatile char *)16 = 2; }
 
+__attribute__((noinline)) void first_abort(void) { abort(); }
+__attribute__((noinline)) void second_abort(void) { say(""), abort(); }
+
 static void (*volatile absent)(void);
 __attribute__((noinline)) void null_call(void) { absent(), absent(); }
 
@@ -99,6 +102,7 @@ static void fail(const char *how, char *text) {
 	if (!strcmp(how, "other-aborts")) pthread_create(&t, 0, die_in_thread, text);
 	if (!strcmp(how, "faults")) signal(SIGSEGV, abort_at_signal), say(text), *(volatile char *)8 = 1;
 	if (!strncmp(how, "handles-", 8)) handling = how + 8, signal(SIGSEGV, on_fault), *text == '1' ? first_fault() : *text == '2' ? second_fault() : null_call();
+	if (!strcmp(how, "hides-abort")) handling = "exit", signal(SIGABRT, on_fault), *text == '1' ? first_abort() : second_abort();
 	if (!strcmp(how, "frees")) say(text), close(2), free((char *)calloc(1, 64) + 16);
 }
 
