@@ -1,6 +1,28 @@
 package symbols
 
-import "testing"
+import (
+	"bytes"
+	"debug/elf"
+	"testing"
+)
+
+func TestEarlierCallsTellTheCallsOfOneFunctionApart(t *testing.T) {
+	const start, first, second = 0x1000, 0x100, 0x200
+	var code []byte
+	var ends []uint64
+	for _, callee := range []int{first, second, first, first} {
+		code = le.AppendUint32(append(code, opcodeOfCALL), uint32(callee-len(code)-sizeOfCALL))
+		ends = append(ends, uint64(len(code)))
+		code = append(code, "\x90\x90"...)
+	}
+	o := &Object{content: bytes.NewReader(code), segments: []elf.ProgHeader{{Vaddr: start, Filesz: uint64(len(code))}}}
+	table := &Table{objects: []*Object{o}}
+	for i, want := range []int{0, 0, 1, 2} {
+		if got := table.EarlierCalls(Frame{Offset: ends[i], address: start + ends[i]}); got != want {
+			t.Errorf("call %d: got %d, want %d", i, got, want)
+		}
+	}
+}
 
 func TestPlainName(t *testing.T) {
 	for symbol, want := range map[string]string{

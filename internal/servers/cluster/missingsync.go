@@ -4,7 +4,7 @@ package cluster
 // take: one spares its oldest lost calls, and later ones take nothing. So it equals the run up to that power loss. Bisection
 // finds the call without which the run fails, and with which it passes.
 //
-// Two rules keep other bugs from that name. The call must lack a sync (shown.lacksSync). And a trial can pass by luck,
+// Two rules keep other bugs from that name. The call must lack a sync (shown.lackSyncs). And a trial can pass by luck,
 // because the server goes another way after its restart. So both results must also hold in placebo trials, which go another
 // way on purpose.
 //
@@ -57,9 +57,28 @@ type shown struct {
 	writes []workload.Span // the acknowledged ones that it names
 }
 
-// lacksSync reports whether a lost call can be the cause.
-func (v shown) lacksSync(c *files.Call) bool {
-	return c.LacksSync || slices.ContainsFunc(v.writes, func(w workload.Span) bool { return c.LacksSyncIn(int64(w.Began), int64(w.Ended)) })
+// lackSyncs says which calls of a power loss can be the cause. If a write of the violation was acknowledged without a sync, a
+// later sync excuses neither its calls nor the earlier ones from their places.
+func (v shown) lackSyncs(lost []*files.Call) []bool {
+	lacks, isShown := make([]bool, len(lost)), map[callSite]bool{}
+	for i, c := range slices.Backward(lost) {
+		if slices.ContainsFunc(v.writes, func(w workload.Span) bool { return c.LacksSyncIn(int64(w.Began), int64(w.Ended)) }) {
+			isShown[siteOfCall(c)] = true
+		}
+		lacks[i] = c.LacksSync || isShown[siteOfCall(c)]
+	}
+	return lacks
+}
+
+// callSite is equal for the calls that would get the same blame.
+type callSite struct {
+	caller int
+	verb   files.Verb
+	path   string
+}
+
+func siteOfCall(c *files.Call) callSite {
+	return callSite{caller: c.Caller, verb: c.Verb, path: c.Path}
 }
 
 // tried is the result of a trial.
@@ -139,8 +158,9 @@ type suspect struct {
 // suspectsBefore returns the lost calls in the order in which trials spare them: those of the newest power loss first.
 func (t *syncTrial) suspectsBefore(v shown) (all []suspect) {
 	for i, loss := range slices.Backward(t.losses) {
+		lacks := v.lackSyncs(loss.lost)
 		for j, c := range loss.lost {
-			switch next := (suspect{loss: i + 1, first: c, last: c, lacksSync: v.lacksSync(c)}); {
+			switch next := (suspect{loss: i + 1, first: c, last: c, lacksSync: lacks[j]}); {
 			case loss.at > v.at:
 			case j > 0 && haveSameBlame(all[len(all)-1], next):
 				all[len(all)-1].last = c
@@ -153,8 +173,7 @@ func (t *syncTrial) suspectsBefore(v shown) (all []suspect) {
 }
 
 func haveSameBlame(a, b suspect) bool {
-	isSameCall := a.last.Caller == b.last.Caller && a.last.Verb == b.last.Verb && a.last.Path == b.last.Path
-	return a.lacksSync == b.lacksSync && (isSameCall || !a.lacksSync)
+	return a.lacksSync == b.lacksSync && (siteOfCall(a.last) == siteOfCall(b.last) || !a.lacksSync)
 }
 
 // cause is a missing sync that trials have shown.
