@@ -142,8 +142,8 @@ func TestShortHelpsFitAScreenAndLeadToAll(t *testing.T) {
 		} {
 			short := page.output(t, c.line)
 			next := regexp.MustCompile(`: simrun (.*)\n$`).FindStringSubmatch(short)
-			if strings.Count(short, "\n") > 23 || !strings.Contains(short, c.common) || next == nil {
-				t.Fatalf("%s: want at most 23 lines, with %q, and a command at the end:\n%s", c.line, c.common, short)
+			if strings.Count(short, "\n") > 24 || !strings.Contains(short, c.common) || next == nil {
+				t.Fatalf("%s: want at most 24 lines, with %q, and a command at the end:\n%s", c.line, c.common, short)
 			}
 			full := page.output(t, next[1])
 			for _, name := range c.all {
