@@ -61,3 +61,17 @@ func TestOnlyAFewOtherViolationsAreNamed(t *testing.T) {
 		t.Errorf("%s\n%s", brief, whole)
 	}
 }
+
+func TestAnEntryWithANewCallerReplacesTheOldOne(t *testing.T) {
+	const name = "DUR/missing-sync: the write in main.put"
+	s := &campaign.Summary{
+		Findings: []campaign.Finding{{Run: campaign.Run{Identity: name}}}, Totals: make([]campaign.Totals, 1),
+		Known: []campaign.KnownUse{{KnownEntry: campaign.KnownEntry{Finding: name, Callers: "5c1f0e", Place: "known.toml:3"}}},
+	}
+	s.Totals[0].Evidence.AddCallers(name, "77b0c1")
+	var got strings.Builder
+	writeKnownLines(&got, s, nil, new(testMessages))
+	if !strings.Contains(got.String(), "# Replace known.toml:3") || !strings.Contains(got.String(), `"5c1f0e 77b0c1"`) {
+		t.Error(&got)
+	}
+}
