@@ -92,7 +92,7 @@ func (w *world) noteLimitation(l linux.Limitation) {
 // refusals. A limitation that may be of another test or of a subtest, or a missing file, is one only if the failure names the subject.
 // A data race or a deadlock is a bug, whatever has led to it.
 func (w *world) limitationsOf(v checker.Violation) (text string, refusals []string) {
-	test := v.Test
+	test, isBug := v.Test, v.Harm.Deadlock || isOfGoroutines(v)
 	isMeant := func(other string) bool {
 		if test == "" {
 			return other == "" || slices.Contains(w.output.running, other)
@@ -113,7 +113,8 @@ func (w *world) limitationsOf(v checker.Violation) (text string, refusals []stri
 				byKind[key.kind] = append(byKind[key.kind], sim.Printable(s.name))
 			}
 			isOwn := isMeant(key.test) && !s.isShared && !isInside(key.test, test)
-			if isBug := v.Harm.Deadlock || isOfGoroutines(v); !isBug && (isNamed || isOwn && !isMostlyHarmless) {
+			mayBeCause := isNamed || isOwn && !isMostlyHarmless
+			if mayBeCause && !isBug {
 				isRefusal[key.kind] = true
 			}
 		}

@@ -84,7 +84,8 @@ func (s *System) subjects(others otherPackages, used map[string]bool, local map[
 	all, hasLocalCode := []string{theCode}, hasOwnCode
 	for name, folder := range local {
 		isPublic := !strings.Contains(name+"/", "/internal/") // other modules can import it
-		isUnderTest := used[name] && !hasOwnCode && name != s.module.tested && !folder.mostlyNeedsTests()
+		isImported := used[name] && name != s.module.tested
+		isUnderTest := isImported && !hasOwnCode && !folder.mostlyNeedsTests()
 		if isPublic || isUnderTest {
 			all, hasLocalCode = append(all, name), hasLocalCode || isUnderTest
 		}

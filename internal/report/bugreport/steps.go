@@ -117,7 +117,8 @@ func chosen(all []step) (kept []step) {
 		later[alike]++
 		isRequest := s.group == groupRequest || s.group == groupUnanswered
 		isFirstFailure := i == afterSuccess && (s.group == groupRetry || s.group == groupUnanswered)
-		if room[s.group] >= 0 || isFirstFailure || isRequest && later[alike] <= ofEachOperation {
+		isLastOfItsKind := isRequest && later[alike] <= ofEachOperation
+		if room[s.group] >= 0 || isFirstFailure || isLastOfItsKind {
 			kept = append(kept, s)
 		}
 	}

@@ -51,7 +51,8 @@ type Call struct {
 // LacksSyncIn reports whether the call belongs to a request that has got its response without any sync. A sync that has begun
 // since then is that of a later request.
 func (c *Call) LacksSyncIn(request, response int64) bool {
-	return c.earlierSyncAt < request && request <= c.at && c.at < response && response <= c.syncAt
+	isDuringRequest := request <= c.at && c.at < response
+	return isDuringRequest && c.earlierSyncAt < request && response <= c.syncAt
 }
 
 // callLog is a part of FS. It is empty without Config.Caller.
