@@ -133,7 +133,7 @@ func bundleOfServers(t *testing.T, maker string) {
 	w := newWorker(t, maker, flags+" --cover c.out")
 	w.findsTheSame("campaign mixed --seeds 7-12", flags)
 	const view = "--setting=cache=false view mixed --seed "
-	w.run(cli.ExitViolation, "report store", "--bundle .. "+view)
+	w.run(cli.ExitViolation, "report store -v", "--bundle .. "+view)
 	w.run(cli.ExitPass, view+"1 --out a.html")
 	w.lacksBuildOfStoredCase()
 	simrun(t, cli.ExitPass, "run calm --cover c.out "+flags)
