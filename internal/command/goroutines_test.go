@@ -37,7 +37,7 @@ func TestDeadlocksAndLeaks(t *testing.T) {
 		}
 	}
 	simrun(t, cli.ExitViolation, oneSeed+"-timeout 2s -run StuckAtOwnLock", "timed out after 2s: ", "has taken it itself")
-	simrun(t, cli.ExitViolation, oneSeed+"-run StuckAt|StuckB|StuckR|Leak$", "tests run to their end: 5", "TestLeak: waits to send")
+	simrun(t, cli.ExitViolation, oneSeed+"-run StuckAt|StuckB|StuckR|Leak$", "; 5 completed tests,", "TestLeak: waits to send")
 	simrun(t, cli.ExitPass, oneSeed+"-run Leak", "with --leaks", "in 1 seed: TestLeak: waits to send on a channel of string in mine.answer")
 	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run Leak", "can never go on")
 	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run LeakOfATimer|BesideIt", "TestLeakOfATimer: goroutine")

@@ -122,10 +122,10 @@ func TestKnownEntriesOfTests(t *testing.T) {
 	simrun(t, cli.ExitViolation, test+"Timer|Crash|Waits", "a late timer")
 
 	writeKnown("rule = 'TEST/failed'\ndetail = 'not supported yet'", "rule = 'TEST/panicked'", "finding = 'TEST/stuck'")
-	simrun(t, cli.ExitPass, test+"TestTable", "tests run to their end: 2001")
+	simrun(t, cli.ExitPass, test+"TestTable", "; 2001 completed tests,")
 	simrun(t, cli.ExitViolation, test+"TestTable|Commit", "a committed entry is lost")
-	simrun(t, cli.ExitPass, test+"PanicsTable|FreshDisk", "tests run to their end: 5")
-	simrun(t, cli.ExitPass, test+"PanicsTable --skip /c", "tests run to their end: 3")
+	simrun(t, cli.ExitPass, test+"PanicsTable|FreshDisk", "; 5 completed tests,")
+	simrun(t, cli.ExitPass, test+"PanicsTable --skip /c", "; 3 completed tests,")
 	simrun(t, cli.ExitPass, test+"Hang", "TestHangA: does not end", "TestHangB: does not end")
 	simrun(t, cli.ExitViolation, test+"Quiet", "TestQuiet/silent")
 	simrun(t, cli.ExitViolation, test+"Leaves", "TestLeaves: exit code 0")
@@ -330,7 +330,7 @@ func TestKnownFailuresHideNoneBeside(t *testing.T) {
 		return simrun(t, code, "test --shrink 0 --known known.toml -run ^Test"+name+" --env VARIANT="+variant, parts...)
 	}
 	writeKnown("rule = 'TEST'\ndetail = 'known'")
-	test(cli.ExitPass, "Siblings", "", "tests run to their end: 3")
+	test(cli.ExitPass, "Siblings", "", "; 3 completed tests,")
 	test(cli.ExitViolation, "Siblings", "sibling", "in the sibling", "without a subtest that it may need")
 
 	test(cli.ExitPass, "Bare$", "")

@@ -75,11 +75,11 @@ func TestNativeTests(t *testing.T) {
 	})
 	must(0, os.Truncate("large", gotest.ModuleRoom+1))
 	const test = "test --native ./store "
-	command(t, cli.ExitPass, test+"--run Machine --runs 2", "ok    mine/store  2 seeds, 20m0", "1 passed", "without cgo: a_windows_test.go", "files beyond that: 1, such as ")
+	command(t, cli.ExitPass, test+"--run Machine --runs 2 -v", "ok    mine/store  2 seeds, 20m0", "1 passed", "without cgo: a_windows_test.go", "files beyond that: 1, such as ")
 	if text := string(must(os.ReadFile("fixtures/a.txt"))); text != "real\n" {
 		t.Errorf("the real file has %q", text)
 	}
-	simrun(t, cli.ExitPass, "test ./store -run Machine", "ok    mine/store  1 seed, 10m0")
+	simrun(t, cli.ExitPass, "test ./store -run Machine -v", "ok    mine/store  1 seed, 10m0")
 	command(t, cli.ExitInconclusive, test+"--run Skips|Order --skip Order", "none  mine/store", "no test ran; 1 skipped")
 	command(t, cli.ExitViolation, test+"--run Machine|Exits", "os.Exit(0)", "FAIL  mine/store")
 	command(t, cli.ExitViolation, test+"--run Stuck|Machine --short --timeout 20m", "store.awaitLeader", "test timed out")

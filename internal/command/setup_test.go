@@ -98,7 +98,8 @@ func TestAdviceOnTheSetup(t *testing.T) {
 func TestReportKnowsThatAServerStaysDown(t *testing.T) {
 	enterMistaken(t)
 	command(t, cli.ExitViolation, "campaign calm --seeds 1 --workers 1 --shrink 0 --store store --server-arg=-mistake=exits")
-	simrun(t, cli.ExitViolation, "report store", "== Servers that stay down CRASH/program-ended: ", `finding = "CRASH/program-ended: `)
+	simrun(t, cli.ExitViolation, "report store", "== Servers that stay down CRASH/program-ended: ", "seen on n1: ", "explain: ")
+	simrun(t, cli.ExitViolation, "report store CRASH", `finding = "CRASH/program-ended: `)
 }
 
 func TestCampaignChecksTheSetupFirst(t *testing.T) {

@@ -79,14 +79,14 @@ func (r *testReport) leftOutNote(indent string, k campaign.Kept) string {
 
 // logLines takes the results of gotest.System.Keep.
 func (r *testReport) logLines(indent string, kept *gotest.Kept, err error) string {
-	text := indent + "log:    " + kept.Log + "\n"
+	text := indent + "log: " + kept.Log + "\n"
 	if errors.As(err, new(*sim.StoppedError)) {
 		text = r.prose(indent, "an interrupt or --hang has cut the log short")
 	} else if err != nil {
 		text = r.prose(indent, fmt.Sprintf("the log and the files are not whole: %v", err))
 	}
 	if kept.Files > 0 {
-		text += fmt.Sprintf("%sfiles:  %s (%d)\n", indent, kept.Folder, kept.Files)
+		text += fmt.Sprintf("%sfiles: %s (%d)\n", indent, kept.Folder, kept.Files)
 	}
 	return text
 }

@@ -94,7 +94,7 @@ func TestGridOfFailingTests(t *testing.T) {
 		if !testlevel.InPart(t, mode.layout+" "+mode.flags) {
 			continue
 		}
-		mode.run(t, cli.ExitPass, "", [2]string{}, "ok    mine", "tests run to their end: ")
+		mode.run(t, cli.ExitPass, "", [2]string{}, "ok    mine", "completed test")
 		for _, known := range gridFailures {
 			for slot := range 2 {
 				list := ""

@@ -107,7 +107,7 @@ func TestSpecsOfGinkgoAreSubtests(t *testing.T) {
 func checkSpecs(t *testing.T) {
 	const test = "test --shrink 0 --known known.toml --env VARIANT="
 	writeKnown()
-	simrun(t, cli.ExitPass, test+"none -count 5", "tests run to their end: 20")
+	simrun(t, cli.ExitPass, test+"none -count 5", "; 20 completed tests,")
 	simrun(t, cli.ExitPass, test+"flake -args -ginkgo.flakeAttempts=2")
 	simrun(t, cli.ExitPass, test+"append -skip /appends")
 	simrun(t, cli.ExitInconclusive, test+"skip")

@@ -31,7 +31,10 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string, last 
 		if !last.Passed && !last.Failed && !r.json { // the command as a whole is not ok
 			word = "done"
 		}
-		text := fmt.Sprintf("%s, %v of virtual time", sentences.Counted(int(runs), "seed"), virtual.Round(time.Millisecond))
+		text := sentences.Counted(int(runs), "seed")
+		if !r.IsBrief() {
+			text += fmt.Sprintf(", %v of virtual time", virtual.Round(time.Millisecond))
+		}
 		switch {
 		case failures > 0:
 			end.Action, word, text = "fail", "FAIL", fmt.Sprintf("%d of %d seeds fail", failures, runs)
@@ -52,7 +55,7 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string, last 
 		if p.leftOut > 0 {
 			text += fmt.Sprintf("; files left out: %d", p.leftOut)
 		}
-		if ended+left > 0 {
+		if left > 0 || ended > 0 && !r.IsBrief() { // the summary counts the tests of all packages
 			text += fmt.Sprintf("; tests run to their end: %d", ended)
 		}
 		if left > 0 && s.Stopped {
@@ -60,43 +63,20 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string, last 
 		} else if left > 0 {
 			text += fmt.Sprintf(" of %d", ended+left)
 		}
-		r.print(w, p, fmt.Sprintf("%s  %s  %s\n%s", word, p.Package.Name, text, p.left))
+		if title := word + "  " + p.Package.Name + "  "; r.IsBrief() {
+			r.print(w, p, summary.Titled(title, text)+p.left)
+		} else {
+			r.print(w, p, title+text+"\n"+p.left)
+		}
 		r.skippedTests(w, p, totals.Evidence.Skipped)
 		r.leaks(w, p, totals.Evidence.Leaked)
 		r.classEvents(w, p, s)
 		r.event(w, p, end)
 	}
 	if !r.json {
-		last.Unchecked = r.unchecked(s)
+		last.TestFlags = &summary.TestFlags{Leaks: r.flags.Leaks, MaxDelay: r.flags.MaxDelay}
 		fmt.Fprint(w, last)
 	}
-}
-
-// unchecked names what other flags would test.
-func (r *testReport) unchecked(s *campaign.Summary) (all []string) {
-	if !r.flags.Leaks {
-		all = append(all, "goroutine leaks (--leaks)")
-	}
-	all = append(all, fmt.Sprintf("goroutine delays above %v (--max-delay)", r.flags.MaxDelay))
-	skipped := 0
-	var idle []string
-	for i, scenario := range s.Scenarios {
-		p := r.packages[scenario]
-		skipped += int(p.last.Skipped)
-		if s.Totals[i].Evidence.WholeSuites > 0 {
-			all = append(all, "whether each spec of "+p.Package.Name+" ran (its suite of Ginkgo is one test)")
-		}
-		if s.Totals[i].Evidence.Tests.Sum() == 0 {
-			idle = append(idle, p.Package.Name)
-		}
-	}
-	if len(idle) > 0 {
-		all = append(all, "packages in which no test ran: "+strings.Join(idle, ", "))
-	}
-	if skipped > 0 {
-		all = append(all, sentences.Counted(skipped, "skipped test"))
-	}
-	return all
 }
 
 // skippedTests names the first tests that have skipped, each with one reason.

@@ -74,7 +74,7 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 		const rows = "test ./inner --shrink 0 -run Rows"
 		simrun(t, cli.ExitInconclusive, rows, "no test ran", "or all its subtests", "skipped TestRows/group/row: no database")
 		simrun(t, cli.ExitInconclusive, "test ./inner -run Fuzz", "no test ran")
-		simrun(t, cli.ExitPass, rows+"|Calm", "tests run to their end: 1\n")
+		simrun(t, cli.ExitPass, rows+"|Calm", "; 1 completed test,")
 		replay := commandIn(t, simrun(t, cli.ExitViolation, rows+" --env VARIANT=fails"), "replay")
 		simrun(t, cli.ExitPass, replay+" --search 7 --env VARIANT=mended", "passes now")
 	})

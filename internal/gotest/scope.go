@@ -15,15 +15,15 @@ import (
 func (s *System) Tested(string) *evidence.Tested {
 	f := &s.Flags
 	t := new(evidence.Tested)
-	t.AddSearch("-max-delay", int64(f.MaxDelay))
-	t.AddSearch("-timeout", -int64(cmp.Or(f.Timeout, noTimeout)))
+	t.AddSearch(evidence.DemandDelay, int64(f.MaxDelay))
+	t.AddSearch(evidence.DemandTimeout, -int64(cmp.Or(f.Timeout, noTimeout)))
 	if f.Run != "" {
 		t.AddSearch("-run "+f.Run, -1)
 	}
 	if f.Skip != "" {
 		t.AddSearch("-skip "+f.Skip, -1)
 	}
-	for name, isOn := range map[string]bool{"-race": f.Race, "--leaks": f.Leaks, "-shuffle " + f.Shuffle: cmp.Or(f.Shuffle, noShuffle) != noShuffle} {
+	for name, isOn := range map[string]bool{"-race": f.Race, evidence.DemandLeaks: f.Leaks, "-shuffle " + f.Shuffle: cmp.Or(f.Shuffle, noShuffle) != noShuffle} {
 		if isOn {
 			t.AddSearch(name, 1)
 		}

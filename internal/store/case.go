@@ -25,6 +25,7 @@ type Case struct {
 	Shrunk      bool      `json:"shrunk"`          // the search for a smaller case has finished
 	Test        string    `json:"test,omitempty"`  // checker.Violation.Test
 	Detail      string    `json:"detail"`          // the violation's sentence
+	Brief       []string  `json:"brief,omitempty"` // the items below its name in a summary; older stores have none
 	Explanation string    `json:"explanation,omitempty"`
 	Commands    []Command `json:"commands,omitempty"`
 	SizeWords   string    `json:"size_words,omitempty"` // "2 disturbances, 3 operations"; "" if it was not shrunk

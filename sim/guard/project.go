@@ -168,7 +168,7 @@ var table = []room{
 	{name: "internal/run/realfile internal/run/tether", floor: 5},
 	{name: "internal/run/origin", floor: 5, imports: []string{"internal/engine/program", "sim", "scenarios"}},
 	{name: "internal/run/carryover", floor: 5, below: 2, imports: []string{"scenarios"}},
-	{name: "internal/report/summary", floor: 5, imports: []string{"checker", "internal/check/evidence"}},
+	{name: "internal/report/summary", floor: 5, imports: []string{"sim", "checker", "internal/check/evidence", "internal/check/names", "scenarios/stage"}},
 	{name: "scenarios/bisect", floor: 6, below: 6, imports: []string{"scenarios/shrink"}},
 	{name: "scenarios/casegen scenarios/mutants", floor: 6, below: 6, imports: []string{"scenarios/campaign"}},
 	{name: "scenarios/mutants/planted", floor: 6}, // linked into mutated programs, below everything else

@@ -3,17 +3,14 @@ package cli
 // This file writes the lines below the name of a finding in a summary.
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 
@@ -42,7 +39,7 @@ func (a *app) findingDetails(s *campaign.Summary, e entry, f *campaignFlags) str
 	if isTest {
 		e.writeFailure(w, isBrief)
 	} else if isBrief && hasResult {
-		writeCauseAndSymptom(w, v)
+		w.WriteString(summary.Items(summary.Brief(v)))
 	}
 	if !isTest && len(s.Scenarios) > 1 {
 		for _, place := range a.places(s, e.Identity, f.set) {
@@ -77,27 +74,6 @@ func writeItem(w io.Writer, title, text string) {
 	}
 }
 
-func writeCauseAndSymptom(w io.Writer, v checker.Violation) {
-	m := v.MissingSync
-	writeItem(w, "cause: ", cmp.Or(names.BriefCause(m), v.Parts.Locks))
-	title, text := "seen: ", v.WithoutRemark().Detail
-	switch {
-	case v.Parts.Locks != "" && m.Identity == "":
-		text = names.AfterLocks(v.WithoutRemark())
-	case m.Identity != "" && !m.InTrial && v.Parts.Headline != "":
-		text = v.Parts.Headline + v.Parts.Advice
-	case v.Rule == "not-linearizable" && !m.InTrial && v.Parts.Advice == "" && v.Parts.Headline != "":
-		text = "a response that fits no order of the clients' operations"
-	case v.Parts.Operations != "":
-		text = strings.Replace(text, v.Parts.Operations, operationNames(v), 1)
-	case v.Node != 0:
-		title = "seen on " + stage.NameOf(sim.ProcID(v.Node)) + ": "
-	}
-	writeItem(w, title, text)
-	writeLimitations(w, v)
-	writeItem(w, "", v.Parts.OnCase)
-}
-
 func writeLimitations(w io.Writer, v checker.Violation) {
 	for line := range strings.Lines(v.Limitations) {
 		writeItem(w, "note: ", line)
@@ -130,17 +106,11 @@ func (a *app) writeCase(w io.Writer, s *campaign.Summary, k campaign.Kept, f *ca
 		fmt.Fprint(w, a.subject.Reporter.Details(k))
 	}
 	if c := a.nextForFinding(k, f); c.Line != "" {
-		fmt.Fprintln(w, foldCommand("  "+c.What+": ", "      ", c.Line))
+		fmt.Fprint(w, commandLines(c))
 	}
 }
 
-// operationNames replaces Parts.Operations, which has the numbers of steps.
-func operationNames(v checker.Violation) string {
-	var all []string
-	for _, o := range v.Against.Operations {
-		if o.Client != 0 {
-			all = append(all, fmt.Sprintf("c%d#%d", o.Client, o.Seq))
-		}
-	}
-	return " (" + list(all) + ")"
+// commandLines returns the command at the end of a block.
+func commandLines(c campaign.Command) string {
+	return foldCommand("  "+c.What+": ", "      ", c.Line) + "\n"
 }

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/check/names"
 	"raftsim/internal/report/nightreport"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -20,21 +19,13 @@ const screenLines = 24
 
 // writeMorningText writes the report about a night for a terminal.
 func (a *app) writeMorningText(m *nightreport.Report, o *nightreport.Outline) error {
-	shown := *o
-	if len(m.Causes) > 0 && !a.verbose { // the findings come first, and often cause the outages
-		shown.Availability, shown.ViewOutage = "", ""
-	}
-	s := m.Summary(&shown, partLines)
+	s := m.Summary(o, a.verbose, commandLines)
 	s.Verdict = a.verdictLines(o.Headline())
-	s.Verbose = a.verbose
 	w := new(strings.Builder)
 	if a.verbose {
 		a.writeGroups(w, o.Groups)
 		a.writeLists(w, o.Lists)
 	} else {
-		if len(s.Findings) == 1 {
-			s.Findings[0].Details += soleFindingLines(o.Groups)
-		}
 		a.writeWarnings(w, o.Lists)
 		s.Next = a.again([]string{"out"}, "-v")
 	}
@@ -72,30 +63,6 @@ func (a *app) writeLists(w io.Writer, lists []nightreport.List) {
 			fmt.Fprint(w, partLines(l.Parts))
 		}
 	}
-}
-
-// soleFindingLines describes a finding if no other counts, because the report then has room for it.
-func soleFindingLines(groups []nightreport.Group) string {
-	var cards []nightreport.Card
-	for _, g := range groups {
-		cards = append(cards, g.Cards...)
-	}
-	cards = slices.DeleteFunc(cards, func(c nightreport.Card) bool { return !c.Counts })
-	if len(cards) != 1 {
-		return ""
-	}
-	w, c := new(strings.Builder), &cards[0]
-	if !names.IsMissingSync(c.Title) { // its cause stands above
-		writeItem(w, "", c.Sentence)
-	}
-	writeItem(w, "", c.Brief)
-	commands := c.Replay()
-	if at := slices.IndexFunc(c.Commands, func(c campaign.Command) bool { return c.What == "explain" }); at >= 0 {
-		commands = c.Commands[at : at+1]
-	}
-	writeCommands(w, "  ", commands)
-	writeEntryOf(w, c)
-	return w.String()
 }
 
 // writeWarnings writes the lines of the lists on which the reader should act.

@@ -44,13 +44,13 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	}
 	sum := a.summaryOf(s, f)
 	if n := olderFiles(f.out, s); n > 0 && f.night == nil {
-		sum.Lines = append(sum.Lines, counted(n, "older seed file")+": "+a.program()+" replay "+campaign.Quoted(f.out))
+		sum.Lines += foldCommand(counted(n, "older seed file")+": ", "    ", a.program()+" replay "+campaign.Quoted(f.out)) + "\n"
 	}
 	if sum.Passed && sum.Evidence == nil {
 		a.addPlainPass(sum, s)
 	}
 	if sum.Passed && f.seedLooksLikeCount() {
-		sum.Lines = append(sum.Lines, fmt.Sprintf("--seeds %[1]s is one seed; for %[1]s seeds, write --seeds 1-%[1]s", f.seeds))
+		sum.Lines += fmt.Sprintf("--seeds %[1]s is one seed; for %[1]s seeds, write --seeds 1-%[1]s\n", f.seeds)
 	}
 	if !a.verbose {
 		a.addBriefNotes(sum, s, silent, f)

@@ -6,6 +6,13 @@ import (
 	"strings"
 )
 
+// These demands of Go tests are in stores, so their names stay. Each package has DemandTimeout.
+const (
+	DemandDelay   = "-max-delay"
+	DemandLeaks   = "--leaks"
+	DemandTimeout = "-timeout"
+)
+
 func (v *Verdict) judgeTests(c *Counts) {
 	idle, tested := c.Tests.names()
 	v.Sentence = fmt.Sprintf("%s of %s ran to their end, over all seeds", Counted(c.Tests.Sum(), "test"), Counted(uint64(len(tested)), "package"))
@@ -52,6 +59,22 @@ func (c *Counts) Withheld() (tests, variables []string) {
 	}
 	slices.Sort(variables)
 	return slices.Compact(tests), slices.Compact(variables)
+}
+
+// IdlePackages returns the packages in which no test ran to its end.
+func (c *Counts) IdlePackages() []string {
+	idle, _ := c.Tests.names()
+	return idle
+}
+
+// SkippedTests counts the tests of Skipped. One test can have several reasons.
+func (c *Counts) SkippedTests() uint64 {
+	tests := map[string]bool{}
+	for _, skip := range c.Skipped {
+		test, _, _ := strings.Cut(skip.Name, ": ")
+		tests[test] = true
+	}
+	return uint64(len(tests))
 }
 
 // WaitOfLeak takes a name of Counts.Leaked without its scenario, and returns it without its test, if it has one.

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// wrappers are the packages that make system calls for others.
-var wrappers = []string{"runtime", "pthread", "syscall", "internal/runtime/syscall/linux", "golang.org/x/sys/unix", "os", "os/exec"}
+// wrappers are the packages that make system calls for others, or that only start their code.
+var wrappers = []string{"runtime", "pthread", "syscall", "internal/runtime/syscall/linux", "golang.org/x/sys/unix", "os", "os/exec", "testing"}
 
 // lack ends a process whose current call needs something that the simulator does not have.
 func (p *Process) lack(feature Feature, name string) int64 {

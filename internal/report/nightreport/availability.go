@@ -108,12 +108,17 @@ func (a *Availability) percent() float64 {
 }
 
 func (a *Availability) words() string {
-	text := line("%s of %s succeeded (%.1f %%).", number(a.Succeeded), count(a.Operations, "operation"), a.percent())
-	if o := a.Outage; o.Length > 0 {
-		text += line(" The longest outage lasted %.3f s of virtual time, from %.3f s in %s seed %s.",
-			seconds(o.Length), seconds(o.From), name(o.Scenario), scenarios.FormatSeed(o.Seed))
+	return line("%s of %s succeeded (%.1f %%).", number(a.Succeeded), count(a.Operations, "operation"), a.percent()) + a.outageWords()
+}
+
+// outageWords returns "", or a sentence after a blank.
+func (a *Availability) outageWords() string {
+	o := a.Outage
+	if o.Length <= 0 {
+		return ""
 	}
-	return text
+	return line(" The longest outage lasted %.3f s of virtual time, from %.3f s in %s seed %s.",
+		seconds(o.Length), seconds(o.From), name(o.Scenario), scenarios.FormatSeed(o.Seed))
 }
 
 // seconds cuts a time off after its milliseconds, as the page of a run does.

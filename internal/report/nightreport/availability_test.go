@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/store"
+	"raftsim/scenarios/campaign"
 )
 
 func TestAvailability(t *testing.T) {
@@ -41,7 +42,7 @@ func TestAvailability(t *testing.T) {
 	plan.Tally.Evidence.Outage = evidence.Outage{Length: 25e8, From: 1e9, Scenario: "stock", Seed: 7}
 	r := New(h, place)
 	o := r.Outline()
-	for _, text := range []string{o.Markdown(false), r.Summary(o, nil).String()} {
+	for _, text := range []string{o.Markdown(false), r.Summary(o, false, func(c campaign.Command) string { return c.Line + "\n" }).String()} {
 		for _, want := range []string{"2.500 s of virtual time", "stock seed 7", "simrun --cluster=. --faults='kill;x' view stock --seed 7 --set 'a=b c'"} {
 			if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
 				t.Errorf("%q is not in:\n%s", want, text)

@@ -165,10 +165,14 @@ func (f *Finding) brief() string {
 		}
 		return text
 	}
-	text := "This night: " + rate(f.Runs, f.Tried) + "."
 	if f.Runs == 0 {
-		text = "Only a stored case showed it in this night."
+		return "Only a stored case showed it in this night." + f.standing()
 	}
+	return "This night: " + rate(f.Runs, f.Tried) + "." + f.standing()
+}
+
+// standing says what earlier nights and known entries mean for a finding that was seen. A blank precedes each sentence.
+func (f *Finding) standing() (text string) {
 	if f.State == store.BackAgain && f.FixedIn.Night != "" {
 		text += line(" It was fixed in night %s.", f.FixedIn.Night)
 	}

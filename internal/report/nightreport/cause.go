@@ -178,14 +178,23 @@ func (c cause) words() string {
 }
 
 // parts names the other findings of a cause, and what its small cases need.
-func (c cause) parts() (parts []string) {
-	lead := c.findings[0]
+func (c cause) parts() []string {
+	return slices.Concat(c.knownCauses(), c.also(), c.needs(), c.further())
+}
+
+// knownCauses names the refusals of the simulator and the missing syncs.
+func (c cause) knownCauses() (parts []string) {
 	parts = slices.Compact(slices.Sorted(slices.Values(c.refusals)))
 	for _, f := range c.findings {
 		if f.Cause != "" {
 			parts = append(parts, line("cause: %s", f.Cause))
 		}
 	}
+	return parts
+}
+
+func (c cause) also() []string {
+	lead := c.findings[0]
 	var others []string
 	for _, f := range c.findings[1:] {
 		text := strings.TrimPrefix(f.Identity, lead.Rule+": ")
@@ -194,11 +203,16 @@ func (c cause) parts() (parts []string) {
 		}
 		others = append(others, text)
 	}
-	if len(others) > 0 && c.class == summary.Limit {
-		parts = append(parts, "also: "+count(len(others), "other failure")+" after such a refusal")
-	} else if len(others) > 0 {
-		parts = append(parts, line("also: %s", strings.Join(others, "; ")))
+	switch {
+	case len(others) == 0:
+		return nil
+	case c.class == summary.Limit:
+		return []string{"also: " + count(len(others), "other failure") + " after such a refusal"}
 	}
+	return []string{line("also: %s", strings.Join(others, "; "))}
+}
+
+func (c cause) needs() (parts []string) {
 	for _, f := range c.findings {
 		for _, needs := range f.needs() {
 			if text := name("smallest reproduction: " + needs); !slices.Contains(parts, text) {
@@ -206,12 +220,16 @@ func (c cause) parts() (parts []string) {
 			}
 		}
 	}
+	return parts
+}
+
+func (c cause) further() []string {
 	further := 0
 	for _, f := range c.findings {
 		further += len(f.Further)
 	}
-	if further > 0 {
-		parts = append(parts, count(further, "further case"))
+	if further == 0 {
+		return nil
 	}
-	return parts
+	return []string{count(further, "further case")}
 }

@@ -71,8 +71,9 @@ type Case struct {
 	Origin      origin.Origin `json:"origin,omitzero"`
 
 	fileLink, pageLink string
-	scenario, seed     string // of the run from which the case comes
-	stuck              bool   // see store.Case.Stuck
+	scenario, seed     string   // of the run from which the case comes
+	stuck              bool     // see store.Case.Stuck
+	brief              []string // see store.Case.Brief
 }
 
 // states are in the order of a report.
@@ -151,7 +152,7 @@ func (p Place) caseOf(from *store.Case) *Case {
 	if from == nil {
 		return nil
 	}
-	c := &Case{Size: from.SizeWords, Shrunk: from.Shrunk, Explanation: from.Explanation, Needs: from.Needs, stuck: from.Stuck}
+	c := &Case{Size: from.SizeWords, Shrunk: from.Shrunk, Explanation: from.Explanation, Needs: from.Needs, stuck: from.Stuck, brief: from.Brief}
 	c.Origin = origin.Parse(from.Origin)
 	c.scenario, c.seed = from.Scenario, scenarios.FormatSeed(from.Seed)
 	if c.File, c.fileLink = p.locate(from.File); c.File == "" {

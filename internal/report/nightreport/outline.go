@@ -63,6 +63,9 @@ func (r *Report) Outline() *Outline {
 	case !r.Green:
 		o.Title, o.Why = "Night "+name(r.Night)+" is not green", r.why()
 	}
+	if len(r.causes) > 0 {
+		o.Summary += fmt.Sprintf(" Probable causes: %d, the worst first.", len(r.causes))
+	}
 	if a := r.Availability; a != nil {
 		o.Availability, o.ViewOutage = a.words()+r.lowestShare(), a.View
 	}
@@ -201,11 +204,7 @@ func (r *Report) summary(tested []string) string {
 	if len(found) == 0 {
 		return text + " No findings."
 	}
-	text += " Findings: " + strings.Join(found, ", ") + "."
-	if len(r.causes) > 0 {
-		text += fmt.Sprintf(" Probable causes: %d, the worst first.", len(r.causes))
-	}
-	return text
+	return text + " Findings: " + strings.Join(found, ", ") + "."
 }
 
 // reasons returns the first reasons of the verdict that are not findings.

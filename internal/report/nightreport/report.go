@@ -15,6 +15,7 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/report/faultname"
+	"raftsim/internal/report/summary"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/store"
@@ -52,9 +53,10 @@ type Report struct {
 	Skipped    []Skipped   `json:"skipped"`
 	Nights     []Night     `json:"nights"` // oldest first
 
-	code   int
-	causes []cause
-	labels faultname.Labels // empty for other systems than real servers, and for older stores
+	code      int
+	causes    []cause
+	testFlags *summary.TestFlags
+	labels    faultname.Labels // empty for other systems than real servers, and for older stores
 }
 
 // Reason is a fact that keeps the night from being green.
@@ -188,7 +190,7 @@ func New(h *store.History, p Place) *Report {
 	if r.Evidence != nil {
 		r.Evidence.Sentence += sinceLastNew(r.Nights)
 	}
-	r.Availability = availability(last.Plans, h.Words, p)
+	r.Availability, r.testFlags = availability(last.Plans, h.Words, p), testFlagsOf(last.Plans)
 	r.Also = maps.Clone(last.Tally.Also)
 	for _, s := range last.Tally.Sightings {
 		delete(r.Also, s.Identity)

@@ -1,24 +1,39 @@
 package nightreport
 
 import (
+	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
 	"raftsim/internal/store"
+	"raftsim/scenarios/campaign"
 )
 
-// Summary returns the report for a terminal, without the next command and the verdict. details makes the lines below a cause.
-func (r *Report) Summary(o *Outline, details func(parts []string) string) *summary.Summary {
+// Summary returns the report for a terminal, without the next command and the verdict. A verbose one follows the cards of
+// the findings. fold returns the lines of a command.
+func (r *Report) Summary(o *Outline, verbose bool, fold func(campaign.Command) string) *summary.Summary {
 	s := &summary.Summary{
-		Notes: []string{o.Summary}, Evidence: r.Evidence, SelfCheck: r.Control, Passed: r.Green, Failed: len(r.causes) > 0,
+		Notes: []string{o.Summary}, Subject: line("%s", strings.Join(r.Tested, "; ")),
+		Evidence: r.Evidence, SelfCheck: r.Control, TestFlags: r.testFlags,
+		Passed: r.Green, Failed: len(r.causes) > 0, Verbose: verbose,
 	}
-	if len(r.Tested) > 0 {
-		s.Subject, s.Notes[0] = line("%s", strings.Join(r.Tested, "; ")), r.summary(nil)
+	if len(r.Nights) > 0 {
+		s.Notes[0] = r.summary(nil)
 	}
 	for _, c := range r.causes[:min(len(r.causes), mostCauses)] {
-		s.Findings = append(s.Findings, summary.Finding{Harm: c.harm, Class: c.class, Runs: c.runs, Text: c.words(), Details: details(c.parts())})
+		f := summary.Finding{Harm: c.harm, Class: c.class, Runs: c.runs, Text: c.words(), Details: summary.Items(c.parts())}
+		if !verbose && c.class != summary.Limit {
+			f.Text, f.Details = c.title(), summary.Items(c.brief())
+			for _, command := range c.findings[0].firstCommand() {
+				f.Details += fold(command)
+			}
+		}
+		s.Findings = append(s.Findings, f)
 	}
 	if more := len(r.causes) - mostCauses; more > 0 {
 		s.Notes = append(s.Notes, "Further causes: "+count(more, "cause")+" of no worse harm")
@@ -26,11 +41,15 @@ func (r *Report) Summary(o *Outline, details func(parts []string) string) *summa
 	for _, l := range slices.Concat(r.setupLines(), o.Reasons) {
 		s.Notes = append(s.Notes, l.Text)
 	}
-	if o.Availability != "" {
-		s.Notes = append(s.Notes, o.Availability)
-	}
-	if o.ViewOutage != "" {
-		s.Lines = append(s.Lines, "view it: "+o.ViewOutage)
+	if a := r.Availability; a != nil && (verbose || !s.Failed) { // findings often cause the outages
+		text := o.Availability
+		if r.Evidence != nil && !verbose { // the line "tested" counts the operations
+			text = a.outageWords() + r.lowestShare()
+		}
+		s.Lines = summary.Wrapped("", text)
+		if a.View != "" {
+			s.Lines += fold(campaign.Command{What: "view it", Line: a.View})
+		}
 	}
 	for _, f := range r.Findings {
 		wasSeen := f.State == store.New || f.State == store.Known
@@ -49,6 +68,62 @@ func (r *Report) Summary(o *Outline, details func(parts []string) string) *summa
 		s.Unchecked = append(s.Unchecked, count(r.Last().Inconclusive, "inconclusive run"))
 	}
 	return s
+}
+
+// title is words with the number of all runs. The findings of a group can be from different scenarios.
+func (c cause) title() string {
+	lead := c.findings[0]
+	if c.runs == 0 || len(c.findings) > 1 {
+		return c.words()
+	}
+	return line("%s (%s), in %s of %s", name(lead.Identity), lead.heading(), number(c.runs), count(lead.Tried, "run"))
+}
+
+// brief returns the items below the title. Of the cases, it has only what hints at a second bug.
+func (c cause) brief() (items []string) {
+	lead := c.findings[0]
+	if lead.Case == nil || lead.Case.brief == nil {
+		items = append(c.knownCauses(), line("%s", lead.Detail))
+	} else {
+		for _, item := range lead.Case.brief[:min(len(lead.Case.brief), mostLines)] {
+			items = append(items, line("%s", item))
+		}
+	}
+	items = append(items, c.also()...)
+	if needs := c.needs(); len(needs) > 1 {
+		items = append(items, needs...)
+	}
+	if !names.IsMissingSync(lead.Identity) { // all its runs have the same bug
+		items = append(items, c.further()...)
+	}
+	return append(items, lead.standing())
+}
+
+// firstCommand returns the command that explains the finding, or else the one that repeats it. It may return none.
+func (f *Finding) firstCommand() []campaign.Command {
+	card := f.card(false)
+	if at := slices.IndexFunc(card.Commands, func(c campaign.Command) bool { return c.What == "explain" }); at >= 0 {
+		return card.Commands[at : at+1]
+	}
+	return card.Replay()
+}
+
+// testFlagsOf returns the flags that each package of Go tests had in some campaign of a night, or nil without such packages.
+func testFlagsOf(plans []store.PlanResult) *summary.TestFlags {
+	leaks, delays := map[string]int64{}, map[string]int64{} // by package
+	for i := range plans {
+		for scenario, scope := range plans[i].Scopes {
+			if scope[evidence.DemandTimeout] != 0 {
+				leaks[scenario] = max(leaks[scenario], scope[evidence.DemandLeaks])
+				delays[scenario] = max(delays[scenario], scope[evidence.DemandDelay])
+			}
+		}
+	}
+	if len(delays) == 0 {
+		return nil
+	}
+	least := func(levels map[string]int64) int64 { return slices.Min(slices.Collect(maps.Values(levels))) }
+	return &summary.TestFlags{Leaks: least(leaks) > 0, MaxDelay: time.Duration(least(delays))}
 }
 
 // exemptionNamed does not find an exemption of a newer version.

@@ -20,7 +20,7 @@ type Summary struct {
 	Notes    []string  // sentences about stores, and about runs without a verdict
 	Known    []Known   // in any order
 	Warnings []string  // about known entries, and about runs that were left out
-	Lines    []string  // they end in a command, so they are not wrapped
+	Lines    string    // whole lines, which end in a command
 
 	Subject    string            // "the servers of cluster.toml"
 	Origin     string            // of its build, or ""
@@ -30,7 +30,8 @@ type Summary struct {
 	Faults     []string          // of a pass of Raft: the families that took effect
 	Checked    string            // of such a pass
 	Exemptions checker.Exemptions
-	Unchecked  []string // what else was not checked
+	TestFlags  *TestFlags // nil without Go tests, and for older stores
+	Unchecked  []string   // what else was not checked
 
 	Next    string // a command for a shell, or ""
 	Verdict string // whole lines
@@ -92,9 +93,7 @@ func (s *Summary) String() string {
 	for _, note := range slices.Concat(s.Notes, s.knownLines(), s.Warnings) {
 		p.paragraph("", note)
 	}
-	for _, line := range s.Lines {
-		p.line(line)
-	}
+	p.WriteString(s.Lines)
 	p.paragraph("origin: ", s.Origin)
 	p.paragraph("tested: ", s.tested()...)
 	p.paragraph("faults: ", strings.Join(s.Faults, ", "))
@@ -125,6 +124,13 @@ func Words(text string) []string { return word.FindAllString(text, -1) }
 func Wrapped(indent, text string) string {
 	p := &page{indent: indent}
 	p.paragraph(indent, text)
+	return p.String()
+}
+
+// Titled returns a paragraph whose title keeps its blanks.
+func Titled(title, text string) string {
+	p := &page{indent: "    "}
+	p.paragraph(title, text)
 	return p.String()
 }
 

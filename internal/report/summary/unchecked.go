@@ -2,11 +2,14 @@ package summary
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/sim"
 )
 
 // unchecked returns what the runs say nothing about. Brackets have the flag or the key that changes that.
@@ -47,8 +50,42 @@ func (s *Summary) unchecked() (items []string) {
 		for _, gap := range gaps {
 			items = append(items, gap.Brief())
 		}
+		items = slices.Concat(items, s.TestFlags.unchecked(), uncheckedInTests(&v.Counts))
 	}
 	return slices.Concat(items, s.Unchecked, s.exempt())
+}
+
+// TestFlags has the flags that limit what Go tests can show.
+type TestFlags struct {
+	Leaks    bool
+	MaxDelay time.Duration
+}
+
+func (f *TestFlags) unchecked() (items []string) {
+	if f == nil {
+		return nil
+	}
+	if !f.Leaks {
+		items = append(items, "goroutine leaks (--leaks)")
+	}
+	return append(items, fmt.Sprintf("goroutine delays above %v (--max-delay)", f.MaxDelay))
+}
+
+// uncheckedInTests names the Go tests that may not have run.
+func uncheckedInTests(c *evidence.Counts) (items []string) {
+	if c.WholeSuites > 0 {
+		items = append(items, "whether each spec of Ginkgo ran (a suite is one test)")
+	}
+	if idle := c.IdlePackages(); len(idle) > 0 {
+		items = append(items, "packages in which no test ran: "+sim.Printable(strings.Join(idle, ", ")))
+	}
+	switch skipped := evidence.Counted(c.SkippedTests(), "skipped test"); {
+	case len(c.Skipped) >= evidence.MostSkipped:
+		items = append(items, "at least "+skipped)
+	case len(c.Skipped) > 0:
+		items = append(items, skipped)
+	}
+	return items
 }
 
 // uncheckedInC returns what the simulator does not search or see in code that is not Go.

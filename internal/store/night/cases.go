@@ -9,6 +9,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/crash/fingerprint"
+	"raftsim/internal/report/summary"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
@@ -332,9 +333,10 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	notes := s.logNotes()
 	text, c.Passing = notes.Into(text), notes.Counts().Runs
 	c.Night, c.Build, c.Scenario, c.Seed, c.Detail = s.Night, s.plan.Build, c.made.Scenario, c.made.Seed, campaign.ViolationLine(v)
-	c.Test = v.Test
-	if v.Parts.OnCase == "" {
+	c.Test, c.Brief = v.Test, summary.Brief(v)
+	if v.Parts.OnCase == "" && c.remark != "" {
 		c.Detail += c.remark
+		c.Brief = append(c.Brief, strings.TrimSpace(c.remark))
 	}
 	c.Origin = origin.OfScenarios(cat, c.Scenario).String()
 	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil
