@@ -124,6 +124,11 @@ func TestCampaignChecksTheSetupFirst(t *testing.T) {
 	edit("cluster.toml", "count = 1", "count = [2, 1]")
 	const passes = "campaign mixed --seeds 1-2 --workers 1 --set cluster.nodes=1 --out other"
 	command(t, cli.ExitViolation, passes+" --store store --night 1", alarm, "other/setup/calm-LIN-", "1 finding in the run without faults; 2 runs")
+	alone := simrun(t, cli.ExitViolation, "--cluster . "+passes, "in the run without faults seen: ", "explain other/setup/calm-LIN-")
+	shared := simrun(t, cli.ExitViolation, "--cluster . campaign mixed --seeds 1 --shrink 0 --server-arg=-listen=localhost:7000", alarm, "seen: ")
+	if strings.Count(alone+shared, "liveness (")+strings.Count(alone+shared, "linearizability (")+strings.Count(shared, "found in") > 0 {
+		t.Errorf("a finding is told twice:\n%s%s", alone, shared)
+	}
 	simrun(t, cli.ExitViolation, "report store", "1 new finding", "A run without faults (run calm) fails: LIN/", "exchanged no data")
 	command(t, cli.ExitViolation, passes+" --store store --night 2", "in a stored case")
 	var stdout, stderr strings.Builder

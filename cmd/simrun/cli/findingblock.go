@@ -27,6 +27,9 @@ func (a *app) onlyAnnounce(f *campaignFlags, show *progress) {
 	}
 	f.config.Confirmed = nil
 	f.config.Found = func(k campaign.Kept) {
+		if f.setup != nil && f.setup.Identity == k.Identity { // that check has announced it
+			return
+		}
 		name := a.paint(red, k.Identity) + f.night.label(k.Identity)
 		show.find(fmt.Sprintf("found in %s seed %s: %s\n", k.Scenario, scenarios.FormatSeed(k.Seed), name))
 	}

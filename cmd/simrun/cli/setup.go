@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
@@ -74,7 +75,11 @@ func (a *app) checkSetup(ctx context.Context, f *campaignFlags, show *progress) 
 		head += " The cause is usually the setup, but can be a bug."
 	}
 	wrap(&text, "", "  ", head)
-	a.writeViolations(&text, res, "")
+	if a.isBrief() { // the summary has the rest
+		writeItem(&text, "finding: ", report.Identity)
+	} else {
+		a.writeViolations(&text, res, "")
+	}
 	a.writeAdvice(&text, res, advice)
 	if report.File != "" {
 		writeCommands(&text, "  ", a.hints(setupScenario).File(report.File)[:1])
@@ -142,23 +147,33 @@ func (a *app) writeAdvice(w io.Writer, res *scenarios.Result, advice []string) {
 }
 
 // isAlone reports whether the run without faults has shown a finding that no run of the campaign has. s may be nil.
-func (s *SetupReport) isAlone(summary *campaign.Summary) bool {
-	return s != nil && !slices.ContainsFunc(summary.Findings, func(f campaign.Finding) bool { return f.Identity == s.violation.Identity() })
+func (s *SetupReport) isAlone(runs *campaign.Summary) bool {
+	return s != nil && !slices.ContainsFunc(runs.Findings, func(f campaign.Finding) bool { return f.Identity == s.violation.Identity() })
+}
+
+// setupFinding returns the block for a finding that only the run without faults has.
+func (a *app) setupFinding(s *SetupReport) summary.Finding {
+	f := summary.Finding{Harm: summary.HarmOf(s.Identity), Runs: 1, Text: s.Identity + " in the run without faults"}
+	f.Details = summary.Items(summary.Brief(s.violation))
+	if s.File != "" {
+		f.Details += commandLines(campaign.Command{What: "explain", Line: a.program() + " explain " + campaign.Quoted(s.File)})
+	}
+	return f
 }
 
 // words returns the beginning of the verdict of a campaign. s may be nil.
-func (s *SetupReport) words(summary *campaign.Summary) string {
-	if !s.isAlone(summary) {
+func (s *SetupReport) words(runs *campaign.Summary) string {
+	if !s.isAlone(runs) {
 		return ""
 	}
 	return "1 finding in the run without faults; "
 }
 
 // addSetup adds the finding of the run without faults to the report of a campaign.
-func (a *app) addSetup(r *Report, summary *campaign.Summary, f *campaignFlags) {
+func (a *app) addSetup(r *Report, runs *campaign.Summary, f *campaignFlags) {
 	s := f.setup
 	r.Setup = s
-	if !s.isAlone(summary) {
+	if !s.isAlone(runs) {
 		return
 	}
 	v, hints := s.violation, a.hints(setupScenario)

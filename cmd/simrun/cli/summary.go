@@ -92,6 +92,9 @@ func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary 
 		}
 		sum.Findings = append(sum.Findings, line)
 	}
+	if f.setup.isAlone(s) && a.isBrief() {
+		sum.Findings = append(sum.Findings, a.setupFinding(f.setup))
+	}
 	for _, r := range f.night.counting(s) {
 		sum.Findings = append(sum.Findings, summary.Finding{Harm: summary.HarmOf(r.Finding()), Text: f.night.countingNote(&r)})
 	}
