@@ -98,13 +98,13 @@ func ReportedSignal(output string) (name, before string) {
 	return "", output
 }
 
-// FaultCrash returns the crash by a fault with a signal, or nil for another signal. frames is the stack at the fault.
+// FaultCrash returns the crash by a fault or an abort that had a handler, or nil for another signal. frames is the stack at the fault.
 func FaultCrash(number int, frames string) *Panic {
 	name := crashSignals[number]
 	if name == "" {
 		return nil
 	}
-	return &Panic{Text: name, Mark: withPlace(name, frames), Stack: "goroutine 0 [at the fault]:\n" + frames, ofRuntime: true}
+	return &Panic{Text: name, Mark: withPlace(name, frames), Stack: "goroutine 0 [at the fault]:\n" + frames, ofRuntime: name != abort}
 }
 
 // SignalCrash returns the crash of a foreign program by a signal, or nil. number is the signal that has ended it, or 0.
@@ -120,17 +120,22 @@ func SignalCrash(number int, output string, age func(later int) time.Duration, t
 	_, stack, _ := strings.Cut(report, "\ngoroutine ")
 	_, frames, _ := strings.Cut(stack, "\n")
 	p := &Panic{Text: name, Mark: withPlace(name, frames), Stack: report, ofRuntime: name != abort}
+	reported := strings.Count(report, "\n")
+	return p.WithLog(output, func(later int) time.Duration { return age(later + reported) }, timeout)
+}
+
+// WithLog returns a crash by a signal with what the log says about it. It may change p.
+func (p *Panic) WithLog(output string, age func(later int) time.Duration, timeout time.Duration) *Panic {
 	if p.ofRuntime {
 		return p
 	}
-	reported := strings.Count(report, "\n")
-	entries, ageInLog := ForeignEntries(output), func(later int) time.Duration { return age(later + reported) }
-	p.soundsLikeRuntime = hasRuntimeFailure(entries, ageInLog, timeout)
-	if trace := ForeignCauseOf(entries, ageInLog, timeout).Uncaught(); trace != nil {
+	entries := ForeignEntries(output)
+	p.soundsLikeRuntime = hasRuntimeFailure(entries, age, timeout)
+	if trace := ForeignCauseOf(entries, age, timeout).Uncaught(); trace != nil {
 		trace.soundsLikeRuntime = p.soundsLikeRuntime
-		trace.Stack = cmp.Or(report, trace.Stack)
+		trace.Stack = cmp.Or(p.Stack, trace.Stack)
 		return trace
 	}
-	p.explainAbort(output, ageInLog, timeout)
+	p.explainAbort(output, age, timeout)
 	return p
 }

@@ -41,17 +41,25 @@ func (n *node) ending(exit native.Exit) ending {
 	byOutput, fault := n.endingByOutput(exit), n.life.process.HandledFault()
 	crash := logs.FaultCrash(int(fault.Signal), fault.Stack)
 	isNamedAbort := fault.Signal == native.SIGABRT && byOutput.bySignal // that name also has its message
-	if crash == nil || isNamedAbort || crash.Mark == byOutput.mark {
+	if crash == nil || isNamedAbort {
 		return byOutput
 	}
-	e := foreignCrash(exit, crash)
+	e := foreignCrash(exit, crash.WithLog(n.lastOutput(), n.ageOfLine, n.world.file.Timeout))
 	e.bySignal = true
+	if fault.Signal == native.SIGABRT {
+		e.addAbort(n.life.process.Abort())
+	}
+	if e.mark == byOutput.mark { // the output has the signal, or a failed assertion
+		return byOutput
+	}
 	e.formerMark, e.earlierMark, e.handlerMark = byOutput.formerMark, byOutput.earlierMark, byOutput.mark
 	return e
 }
 
+func (n *node) lastOutput() string { return n.life.output.lost + string(n.life.output.tail) }
+
 func (n *node) endingByOutput(exit native.Exit) ending {
-	output, timeout := n.life.output.lost+string(n.life.output.tail), n.world.file.Timeout
+	output, timeout := n.lastOutput(), n.world.file.Timeout
 	if n.life.process.HasC() {
 		if crash := logs.SignalCrash(int(exit.Signal), output, n.ageOfLine, timeout); crash != nil {
 			e := foreignCrash(exit, crash)

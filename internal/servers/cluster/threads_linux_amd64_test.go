@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -126,4 +127,22 @@ func TestAnAbortNamesACrashAlthoughItsHandlerExits(t *testing.T) {
 			t.Errorf("%s: %q", function, v.Identity())
 		}
 	}
+}
+
+func TestAHandlerThatExitsDoesNotChangeAnAbort(t *testing.T) {
+	const assertion = "server: log.c:21: check: Assertion `%s' failed.\n"
+	var seen []string
+	for _, c := range [][2]string{
+		{"aborts", "FATAL a gap\n"}, {"aborts-elsewhere", "FATAL a gap\n"}, {"aborts", "FATAL a loop\n"},
+		{"aborts", fmt.Sprintf(assertion, "first")}, {"aborts", fmt.Sprintf(assertion, "second")},
+	} {
+		plain, _ := failInC(t, c[0], c[1], "").Primary()
+		handled, _ := failInC(t, "hides-"+c[0], c[1], "").Primary()
+		if handled.Identity() != plain.Identity() || slices.Contains(seen, plain.Identity()) {
+			t.Errorf("%q: %q with a handler, and %q without", c, handled.Identity(), plain.Identity())
+		}
+		seen = append(seen, plain.Identity())
+	}
+	failInC(t, "full-hides-aborts", noSpace, "").ends(t, "", "")
+	failInC(t, "full-hides-frees", noSpace, "").ends(t, "CRASH/program-ended", "SIGABRT")
 }

@@ -91,6 +91,7 @@ static void fail(const char *how, char *text) {
 		for (int fd = creat("filler", 0600); write(fd, (char[4096]){0}, 4096) > 0;) fsync(fd), usleep(1000);
 		how += 5;
 	}
+	if (!strncmp(how, "hides-", 6)) handling = "exit", signal(SIGABRT, on_fault), how += 6;
 	if (!strcmp(how, "ends")) pthread_create(&t, 0, say, text);
 	if (!strcmp(how, "async")) pthread_create(&t, 0, say, ""), usleep(80000);
 	if (!strcmp(how, "async") || !strcmp(how, "stays")) pthread_create(&t, 0, say_and_stay, text);
@@ -102,7 +103,7 @@ static void fail(const char *how, char *text) {
 	if (!strcmp(how, "other-aborts")) pthread_create(&t, 0, die_in_thread, text);
 	if (!strcmp(how, "faults")) signal(SIGSEGV, abort_at_signal), say(text), *(volatile char *)8 = 1;
 	if (!strncmp(how, "handles-", 8)) handling = how + 8, signal(SIGSEGV, on_fault), *text == '1' ? first_fault() : *text == '2' ? second_fault() : null_call();
-	if (!strcmp(how, "hides-abort")) handling = "exit", signal(SIGABRT, on_fault), *text == '1' ? first_abort() : second_abort();
+	if (!strcmp(how, "abort")) *text == '1' ? first_abort() : second_abort();
 	if (!strcmp(how, "frees")) say(text), close(2), free((char *)calloc(1, 64) + 16);
 }
 
