@@ -19,12 +19,14 @@ type definition struct {
 	name, receiver string
 	file           string
 	lines          lineRange
-	uses           []string // a selector begins with a dot, and comes once more with the name before it
+	uses           []string          // a selector begins with a dot
+	imports        map[string]string // of its file: by path, the probable name
 	needsTest      bool
 	isFunction     bool
 	callsHelper    bool
 	hasCall        bool
-	runsAtStart    bool // or another package calls it
+	runsAtStart    bool
+	isCalled       bool // by the tested code of another package
 }
 
 type definitions []definition
@@ -36,8 +38,9 @@ func readPackage(files []native.File) (all definitions) {
 		if err != nil { // so the build leaves it out
 			continue
 		}
+		imports := importNames(file)
 		add := func(name, receiver string, node ast.Node) {
-			d := definition{name: name, receiver: receiver, file: path.Base(f.Name)}
+			d := definition{name: name, receiver: receiver, file: path.Base(f.Name), imports: imports}
 			d.lines = lineRange{First: positions.Position(node.Pos()).Line, Last: positions.Position(node.End()).Line}
 			ast.Inspect(node, d.note)
 			function, isFunction := node.(*ast.FuncDecl)
@@ -66,6 +69,18 @@ func readPackage(files []native.File) (all definitions) {
 			}
 			return false
 		})
+	}
+	return all
+}
+
+func importNames(file *ast.File) map[string]string {
+	all := map[string]string{}
+	for _, i := range file.Imports {
+		imported := strings.Trim(i.Path.Value, quotes)
+		all[imported] = path.Base(imported)
+		if i.Name != nil {
+			all[imported] = i.Name.Name
+		}
 	}
 	return all
 }
@@ -105,9 +120,6 @@ func (d *definition) note(node ast.Node) (looksInside bool) {
 		ast.Inspect(n.Type, d.note)
 		return false
 	case *ast.SelectorExpr:
-		if pkg, ok := n.X.(*ast.Ident); ok {
-			d.uses = append(d.uses, pkg.Name+"."+n.Sel.Name)
-		}
 		d.uses = append(d.uses, "."+n.Sel.Name)
 		ast.Inspect(n.X, d.note)
 		return false
@@ -122,7 +134,7 @@ func (d definition) isEntry() bool {
 
 // isReached reports whether a program can use a definition, if it uses these names.
 func (d *definition) isReached(used map[string]bool) bool {
-	isOffered := token.IsExported(d.name) && !d.needsTest
+	isOffered := token.IsExported(d.name) && (!d.needsTest || d.isCalled)
 	if d.receiver != "" {
 		return used[d.receiver] && (isOffered || used["."+d.name])
 	}
@@ -152,11 +164,40 @@ func (all definitions) sorted() *sortedDefinitions {
 	return s
 }
 
-// calledAs sorts the definitions of a package again, with the names that the tested code of other packages uses.
-func (s *sortedDefinitions) calledAs(pkg string, called map[string]bool) *sortedDefinitions {
+// call is an exported name that some code may use. A method needs no import, so it has no package.
+type call struct{ importPath, name string }
+
+type calls map[call]bool
+
+// add counts each name for all imports of its file, because the name of a package can differ from its path.
+func (c calls) add(callers definitions) {
+	for _, d := range callers {
+		for _, use := range d.uses {
+			name, isSelector := strings.CutPrefix(use, ".")
+			if !token.IsExported(name) {
+				continue
+			}
+			if isSelector {
+				c[call{name: name}] = true
+			}
+			for imported, as := range d.imports {
+				if isSelector || as == "." {
+					c[call{importPath: imported, name: name}] = true
+				}
+			}
+		}
+	}
+}
+
+// calledAs sorts the definitions of a package again, with the names that tested code uses.
+func (s *sortedDefinitions) calledAs(importPath string, called calls) *sortedDefinitions {
 	all := slices.Concat(s.offered, s.forTests)
 	for i, d := range all {
-		all[i].runsAtStart = d.runsAtStart || d.receiver == "" && called[pkg+"."+d.name]
+		c := call{name: d.name}
+		if d.receiver == "" {
+			c.importPath = importPath
+		}
+		all[i].isCalled = called[c]
 	}
 	return all.sorted()
 }
@@ -168,6 +209,6 @@ func (all definitions) functions() int {
 // importsForTests reports whether only the test code of a file uses one of its imports.
 func (s *sortedDefinitions) importsForTests(file, imported string) bool {
 	isInFile := func(d definition) bool { return d.file == file }
-	uses := func(d definition) bool { return isInFile(d) && slices.Contains(d.uses, path.Base(imported)) }
+	uses := func(d definition) bool { return isInFile(d) && slices.Contains(d.uses, d.imports[imported]) }
 	return !slices.ContainsFunc(s.offered, isInFile) || slices.ContainsFunc(s.forTests, uses) && !slices.ContainsFunc(s.offered, uses)
 }

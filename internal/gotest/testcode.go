@@ -45,36 +45,45 @@ func (s *System) findTestCode() testCode {
 
 func (s *System) testCodeWith(others otherPackages) testCode {
 	local := foldersOf(s.module.files)
-	imports := s.importGraph(others, func(file, imported string) bool {
-		folder := local[path.Dir(file)]
-		return folder == nil || folder.read().importsForTests(path.Base(file), imported)
-	})
-	used := imports.from(theTests, s.module.tested)
-	tested := imports.from(s.subjects(others, used, local)...)
 	folders := foldersOf(others.testCode(s.helperFolders(others)))
 	maps.Copy(folders, local)
-	called := map[string]bool{}
-	for name := range tested {
-		for _, d := range local[name].read().offered {
-			maps.Copy(called, setOf(d.uses))
+	var used, tested map[string]bool
+	for hasGrown := true; hasGrown; { // a function that becomes tested code brings its imports and its callees
+		imports := s.importGraph(others, func(file, imported string) bool {
+			folder := local[path.Dir(file)]
+			return folder == nil || folder.read().importsForTests(path.Base(file), imported)
+		})
+		used = imports.from(theTests, s.module.tested)
+		tested = imports.from(s.subjects(others, used, local)...)
+		called := calls{}
+		for name := range tested {
+			called.add(local[name].read().offered)
+		}
+		hasGrown = false
+		for name := range tested {
+			hasGrown = folders[name].offer(s.importPathOf(name), called) || hasGrown
 		}
 	}
 	code := testCode{Packages: map[string]bool{}, Lines: map[string][]lineRange{}}
 	for folder := range used {
-		importPath, isOther := strings.CutPrefix(folder, otherModules+"/")
-		if !isOther {
-			importPath = s.modulePath() + strings.TrimPrefix(folder, moduleTop)
-		}
+		importPath := s.importPathOf(folder)
 		if !tested[folder] {
 			code.Packages[importPath] = true
 			continue
 		}
-		for _, d := range folders[folder].read().calledAs(path.Base(importPath), called).forTests {
+		for _, d := range folders[folder].read().forTests {
 			name := importPath + "/" + d.file
 			code.Lines[name] = append(code.Lines[name], d.lines)
 		}
 	}
 	return code
+}
+
+func (s *System) importPathOf(folder string) string {
+	if importPath, isOther := strings.CutPrefix(folder, otherModules+"/"); isOther {
+		return importPath
+	}
+	return s.modulePath() + strings.TrimPrefix(folder, moduleTop)
 }
 
 // subjects returns the folders that may have the code under test, apart from what they import. used has those in the build.
@@ -132,6 +141,16 @@ func (f *sourceFolder) read() *sortedDefinitions {
 		f.definitions = readPackage(f.files).sorted()
 	}
 	return f.definitions
+}
+
+// offer makes tested code of what other tested code calls, and reports whether that has changed anything. f may be nil.
+func (f *sourceFolder) offer(importPath string, called calls) bool {
+	before := f.read()
+	if len(before.forTests) == 0 {
+		return false
+	}
+	f.definitions = before.calledAs(importPath, called)
+	return len(f.definitions.forTests) < len(before.forTests)
 }
 
 // mostlyNeedsTests tells a package of helpers from a library that offers a few.

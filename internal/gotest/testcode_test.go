@@ -33,11 +33,21 @@ func retry() {} // none
 func Put(log any) { log.(testing.TB).Helper() } // none
 func Open(t testing.TB) {} // none
 func Serve() { testing.Testing(); backoff.Wait() } // none`,
-		"cmd/main.go":           "package main; import \"m/a\"; func main() { a.Open(nil) }",
+		"cmd/main.go": "package main; import \"m/a\"; func main() { a.Open(nil) }",
+		"api/api.go":  "package api; import (db \"m/go-db\"; . \"m/dot\"); func Save() { db.Commit(nil); db.New().Flush(nil); Dotted(nil) }",
+		"go-db/db.go": `package store
+import ("testing"; e "m/internal/engine")
+type DB struct{}
+func New() *DB {} // none
+func Commit(t testing.TB) { e.Commit(t) } // none
+func (*DB) Flush(t testing.TB) {} // none
+func (*DB) Fill(t testing.TB) {} // a`,
+		"internal/engine/e.go":  "package engine; import \"testing\"\nfunc Commit(t testing.TB) { wait() } // none\nfunc wait() {} // none",
+		"dot/dot.go":            "package dot; import \"testing\"\nfunc Dotted(t testing.TB) {} // none",
 		"e2e/key.go":            "package e2e; func key() {}",
 		"internal/store/s.go":   "package store\nfunc Put() {} // a",
 		"lib/lib.go":            "package lib\nfunc Wait() {} // none",
-		"a/a_test.go":           `package a; import ("m/internal/rig"; "m/internal/store"; "m/lib"; "m/client"; "m/sdk"; "m/must"; "m/internal/be"; "other.org/eventually")`,
+		"a/a_test.go":           `package a; import ("m/api"; "m/internal/rig"; "m/internal/store"; "m/lib"; "m/client"; "m/sdk"; "m/must"; "m/internal/be"; "other.org/eventually")`,
 		"e2e/e2e_test.go":       `package e2e; import ("m/a"; "m/internal/rig"; "m/internal/store"; "m/must"; "m/internal/be"; "other.org/eventually")`,
 		"testbed/bed.go":        "package testbed\nfunc Start() {} // none",
 		"internal/rig/rig.go":   "package rig\nfunc Wait() {} // a",
