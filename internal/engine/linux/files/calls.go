@@ -42,17 +42,19 @@ type Call struct {
 	size  int64  // of the file afterwards
 
 	sync vfs.Ticket // the first one that covers it, or 0
-	// These are the times of the last sync of its file or of a folder before it, of the call, and of the sync that covers it.
-	earlierSyncAt, at, syncAt int64
-	isFollowed                bool // by a packet of its process
-	isLost                    bool
+	// These are the times of the last sync of its file or of a folder before it, of the call, of the next packet, and of the
+	// sync that covers it.
+	earlierSyncAt, at, sentAt, syncAt int64
+	isFollowed                        bool // by a packet of its process
+	hasFailedSync                     bool
+	isLost                            bool
 }
 
 // LacksSyncIn reports whether the call belongs to a request that has got its response without any sync. A sync that has begun
-// since then is that of a later request.
+// since then is that of a later request. The times are those of the client, so a call can also come while the response is under way.
 func (c *Call) LacksSyncIn(request, response int64) bool {
-	isDuringRequest := request <= c.at && c.at < response
-	return isDuringRequest && c.earlierSyncAt < request && response <= c.syncAt
+	isDuringRequest := request <= c.at && c.isFollowed && c.sentAt < response
+	return isDuringRequest && c.earlierSyncAt < request && response <= c.syncAt && !c.hasFailedSync
 }
 
 // callLog is a part of FS. It is empty without Config.Caller.
@@ -148,7 +150,11 @@ func (fs *FS) noteSyncOfAll() {
 
 // noteEnd forgets the bytes that a sync has made durable.
 func (fs *FS) noteEnd(s syncing, hasFailed bool) {
-	if n := s.file; n != nil && n.calls != nil && !hasFailed {
+	if hasFailed {
+		for _, c := range fs.calls.all {
+			c.hasFailedSync = c.hasFailedSync || c.sync == s.ticket
+		}
+	} else if n := s.file; n != nil && n.calls != nil {
 		for _, c := range n.calls {
 			if c.sync == s.ticket {
 				c.data = nil
@@ -161,7 +167,7 @@ func (fs *FS) noteEnd(s syncing, hasFailed bool) {
 // NoteSent says that the process has sent a packet to another machine.
 func (fs *FS) NoteSent() {
 	for _, c := range fs.calls.all[fs.calls.unsent:] {
-		c.isFollowed = c.life == fs.life
+		c.isFollowed, c.sentAt = c.life == fs.life, fs.config.TimeOfRun()
 	}
 	fs.calls.unsent = len(fs.calls.all)
 }

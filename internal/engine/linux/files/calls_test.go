@@ -66,17 +66,25 @@ func TestWhichLostCallsLackASync(t *testing.T) {
 // The steps come at the times 10, 20 and so on. A request lasts from 15 to 35.
 func TestTheSyncOfALaterRequestExcusesNoCall(t *testing.T) {
 	for script, want := range map[string]bool{
-		"sync a; write a new; sync b; begin a":         true,
-		"sync /; mv a c; sync b; begin /":              true,
-		"sync b; write a new; begin a":                 false, // the response has come after that sync began
-		"sync b; sync a, write a new; sync b; begin a": false, // the request may have had its own sync
+		"sync a; write a new; send; begin a":         true,
+		"sync /; mv a c; send; begin /":              true,
+		"sync b; write a new, send; begin a":         false, // the response has come after that sync began
+		"sync b; sync a, write a new; send; begin a": false, // the request may have had its own sync
+		"sync a; send, write a new; sync b; begin a": false, // the response was under way
+		"sync a; write a new; sync b; send; begin a": false, // that packet cannot be the response
 	} {
 		m, now := watched(t, POSIX), int64(0)
 		m.config.TimeOfRun = func() int64 { return now }
 		m.do("write a old; sync a; write b old; sync b; sync /")
 		for step := range strings.SplitSeq(script, ";") {
 			now += 10
-			m.do(strings.ReplaceAll(step, ",", ";"))
+			for command := range strings.SplitSeq(step, ",") {
+				if strings.TrimSpace(command) == "send" {
+					m.NoteSent()
+				} else {
+					m.do(command)
+				}
+			}
 		}
 		lost := m.LosePower(m.disk.PowerLoss, func(*Call) bool { return false })
 		if len(lost) != 1 || lost[0].LacksSync || lost[0].LacksSyncIn(15, 35) != want {
@@ -86,11 +94,17 @@ func TestTheSyncOfALaterRequestExcusesNoCall(t *testing.T) {
 }
 
 func TestAFailedSyncIsNotMissing(t *testing.T) {
-	m := watched(t, Ext4, fault(disk.SyncFails, 1, sim.Value{N: 1}))
-	m.do("write a old; sync a; write a new")
+	m, now := watched(t, Ext4, fault(disk.SyncFails, 1, sim.Value{N: 1})), int64(0)
+	m.config.TimeOfRun = func() int64 { return now }
+	m.do("write a old; sync a")
+	now = 20
+	m.do("write a new")
+	m.NoteSent()
+	now = 40
 	m.want(m.fsync(m.open("a", linux.O_RDONLY), false), linux.EIO)
 	m.NoteSent()
-	if lost := m.LosePower(m.disk.PowerLoss, func(*Call) bool { return true }); len(lost) != 1 || lost[0].LacksSync || m.tree() != "a=new" {
+	lost := m.LosePower(m.disk.PowerLoss, func(*Call) bool { return true })
+	if len(lost) != 1 || lost[0].LacksSync || lost[0].LacksSyncIn(15, 35) || m.tree() != "a=new" {
 		t.Errorf("%+v, %s", lost, m.tree())
 	}
 }
