@@ -123,7 +123,7 @@ func TestFailuresNameTheLimitsOfTheKernel(t *testing.T) {
 	const test = "test ./store --shrink 0 -run "
 	out := simrun(t, cli.ExitViolation, test+"Lacks -v", "ignored socket options: IP_RECVTTL", "option 29 of level 1", "no multicast",
 		"family 2 with type 3", "refused 192.0.2.1", "did not find db.test", "/dev/log", "/dev/tty", "fchownat", "setxattr",
-		"did not find git; run the other tests with -skip '^TestLacks$'")
+		"did not find git; for this package alone, run the other tests with -skip '^TestLacks$'")
 	const note = "note: the simulator has no DNS"
 	simrun(t, cli.ExitPass, "explain "+strings.Fields(commandIn(t, out, "replay"))[1], note)
 	simrun(t, cli.ExitPass, "export "+strings.Fields(commandIn(t, out, "replay"))[1]+" --record -o lacks.record")

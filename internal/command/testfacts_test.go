@@ -52,7 +52,7 @@ func limitsAreOneEntry(t *testing.T) {
 func bugsStayOutOfTheLimits(t *testing.T) {
 	const heading = "== Tests that need something that the simulator lacks"
 	out := simrun(t, cli.ExitViolation, sorted+"-count 20 -run Lookup --store store --night one", "2 tests failed in each seed")
-	report := simrun(t, cli.ExitViolation, "report store", heading, "also: 1 other failure")
+	report := simrun(t, cli.ExitViolation, "report store", heading, "also: ", "check that go test passes")
 	for _, text := range []string{out, report} {
 		bugs, _, _ := strings.Cut(text[strings.Index(text, "== "):], heading)
 		for _, bug := range []string{"an entry is lost", "the sum is wrong", "TestLookupAndDeadlock", "not in each seed"} {

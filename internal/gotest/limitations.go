@@ -167,7 +167,7 @@ func (w *world) adviceToSkip(tests []string) string {
 	if len(tests) == 0 {
 		return ""
 	}
-	return "; run the other tests with " + w.system.SkipFlag(tests)
+	return "; for this package alone, run the other tests with " + w.system.SkipFlag(tests)
 }
 
 // SkipFlag returns the flag that leaves out some tests, for a shell. It includes the user's own.

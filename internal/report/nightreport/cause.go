@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
 	"raftsim/internal/store"
@@ -37,6 +38,12 @@ func worseFirst(a, b cause) int {
 	return cmp.Or(cmp.Compare(a.class, b.class), cmp.Compare(a.harm, b.harm), cmp.Compare(b.runs, a.runs))
 }
 
+// crashesFirst puts the failed assertions of Go tests after their other failures.
+func crashesFirst(a, b *Finding) int {
+	const assertion = "TEST/failed"
+	return cmp.Compare(evidence.One(a.Rule == assertion), evidence.One(b.Rule == assertion))
+}
+
 // causes groups the findings that count in a night with this tally: those that occur together in runs, those that
 // lead to the same violation, and those whose small cases have the same needs. It takes O(n²) for n findings.
 func causes(findings []Finding, t *store.Tally) (all []cause) {
@@ -53,6 +60,7 @@ func causes(findings []Finding, t *store.Tally) (all []cause) {
 		}
 	}
 	if limits.findings != nil {
+		slices.SortStableFunc(limits.findings, crashesFirst)
 		all = append(all, limits)
 	}
 	slices.SortStableFunc(all, worseFirst)
@@ -184,7 +192,9 @@ func (c cause) parts() []string {
 
 // knownCauses names the refusals of the simulator and the missing syncs.
 func (c cause) knownCauses() (parts []string) {
-	parts = slices.Compact(slices.Sorted(slices.Values(c.refusals)))
+	if parts = slices.Compact(slices.Sorted(slices.Values(c.refusals))); len(parts) > 0 {
+		parts = append(parts, "a refusal need not be the cause: check that go test passes")
+	}
 	for _, f := range c.findings {
 		if f.Cause != "" {
 			parts = append(parts, line("cause: %s", f.Cause))
@@ -203,11 +213,14 @@ func (c cause) also() []string {
 		}
 		others = append(others, text)
 	}
-	switch {
-	case len(others) == 0:
+	if len(others) == 0 {
 		return nil
-	case c.class == summary.Limit:
-		return []string{"also: " + count(len(others), "other failure") + " after such a refusal"}
+	}
+	if c.class == summary.Limit { // one refusal can fail hundreds of tests
+		const mostNamed = 5
+		if more := len(others) - mostNamed; more > 0 {
+			others = append(others[:mostNamed], count(more, "more failure")+" (-v)")
+		}
 	}
 	return []string{line("also: %s", strings.Join(others, "; "))}
 }
