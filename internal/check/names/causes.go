@@ -22,7 +22,7 @@ func IsMissingSync(name string) bool { return strings.HasPrefix(name, RuleMissin
 const (
 	deadlock   = "a deadlock in "
 	heldLock   = "a lock is held by "
-	leakedLock = "a lock is never released by "
+	leakedLock = "an unreleased lock, taken in "
 )
 
 // HasCause reports whether a name says which code is wrong. Any other name has only a symptom, which another bug can share.
@@ -43,12 +43,15 @@ func Deadlock(sites []LockSite) string {
 	return deadlock + sortedList(functions) + calledBy(sites...)
 }
 
-// HeldLock returns the mark of a standstill in which the holder of a lock waits for something else. waits is zero if it has ended.
+// HeldLock returns the mark of a standstill in which the holder of a lock waits for something else.
 func HeldLock(holder, waits LockSite) string {
-	if waits.Function == "" {
-		return leakedLock + holder.Function + calledBy(holder)
-	}
 	return heldLock + holder.Function + ", which waits in " + waits.Function + calledBy(holder, waits)
+}
+
+// UnreleasedLock returns the mark of a standstill in which the holder of a lock has ended. started has the functions in which
+// the goroutines wait that it has started. One of these may have to release the lock.
+func UnreleasedLock(holder LockSite, started []string) string {
+	return leakedLock + holder.Function + calledBy(holder) + prefixed(", whose new goroutine waits in ", sortedList(started))
 }
 
 // RenameByLocks gives a standstill the mark of its locks. It is one finding, whichever request has first lacked a response.

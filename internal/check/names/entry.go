@@ -1,6 +1,7 @@
 package names
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -31,6 +32,8 @@ func (e Entry) Covers(v checker.Violation) bool {
 		return e.Finding == Listed(inVersion(v, e.Version)) && (e.Callers == "" || JoinCallers(e.Callers, v.MissingSync.Callers) == e.Callers)
 	case e.Rule == RuleMissingSync:
 		return v.MissingSync.Identity != ""
+	case e.Finding == "" && v.Property == checker.Liveness: // RenameByLocks must not widen the entry
+		return IsAbout(e.Rule, ruleOf(cmp.Or(In(v, CommitA7cda2a8), v.Identity())))
 	}
 	for r, row := range releases {
 		name := In(v, Release(r))

@@ -77,4 +77,7 @@ func TestLocksGiveOneNameToEachSymptom(t *testing.T) {
 	if !isCovered || !Breaks(v, old) || !Has(v, old) {
 		t.Errorf("an older list or seed file no longer means %+v", v)
 	}
+	if (Entry{Rule: "LIVE/no-progress"}).Covers(v) {
+		t.Error("an entry for another rule has become wider")
+	}
 }

@@ -26,21 +26,28 @@ func (g *Goroutine) Blocker() Frame {
 	return slices.MinFunc(path[slices.Index(path, g):], byPlace).Stack.Own()
 }
 
-// LastHold follows the holders like Blocker. It returns where the last one has taken its lock, and where it waits. That is nil
-// if it has ended. Both are nil if the holder is unknown, or in a cycle.
-func (g *Goroutine) LastHold() (took, waits Stack) {
+// Hold is a lock that is taken.
+type Hold struct {
+	Took    Stack
+	Holder  *Goroutine   // nil if it has ended
+	Started []*Goroutine // then those of its goroutines that may have to release the lock
+}
+
+// LastHold follows the holders like Blocker, and returns the lock of the last one. It returns nil if the holder is unknown, or in a cycle.
+func (g *Goroutine) LastHold() (last *Hold) {
 	var path []*Goroutine
 	for g != nil && len(g.holds) > 0 {
 		if slices.Contains(path, g) {
-			return nil, nil
+			return nil
 		}
 		h := g.worstHold()
-		path, took, g = append(path, g), h.stack, h.by
+		last = &Hold{Took: h.stack, Holder: h.by, Started: h.started}
+		path, g = append(path, g), h.by
 	}
-	if g == nil || took == nil {
-		return took, nil
+	if last == nil || last.Took == nil {
+		return nil
 	}
-	return took, g.Stack
+	return last
 }
 
 // Stacks returns those with which the goroutines of a cycle wait, and have taken their locks.

@@ -31,6 +31,7 @@ type Goroutine struct {
 	Waited time.Duration // for a lock: at most since its holders have taken it
 	Stack  Stack
 
+	parent      int           // the ID of the goroutine that has started it, or 0
 	oldestTimer time.Duration // its age, in the process
 	longTimer   time.Duration // until the last timer of a test fires that is longer than longestLatch
 	noTimer     bool          // runs in the process; only tests say so
@@ -45,6 +46,8 @@ type hold struct {
 	reads bool
 	age   time.Duration
 	stack Stack
+	// started has the goroutines that may have to release the lock, if the holder has ended.
+	started []*Goroutine
 }
 
 // Goroutines are sorted as the runtime has printed them.
@@ -71,7 +74,11 @@ func ReadGoroutines(text string) (all Goroutines) {
 		switch id := int(number(1)); fields[0] {
 		case "goroutine":
 			g := &Goroutine{ID: id, Stack: readFrames(frames)}
-			if _, creator, _ := strings.Cut(frames, "created by "); !slices.ContainsFunc(g.Stack, Frame.isOwn) { // as after go mu.Lock()
+			_, creator, _ := strings.Cut(frames, "created by ")
+			_, parent, _ := strings.Cut(creator, " in goroutine ")
+			parent, _, _ = strings.Cut(parent, "\n")
+			g.parent, _ = strconv.Atoi(parent)              // the first goroutine has none
+			if !slices.ContainsFunc(g.Stack, Frame.isOwn) { // as after go mu.Lock()
 				g.Stack = append(g.Stack, readFrames(strings.Replace(creator, " in goroutine ", "(", 1))...)
 			}
 			g.State, g.Leaked = strings.CutSuffix(stateOf(head), leakedState)
@@ -102,11 +109,23 @@ func ReadGoroutines(text string) (all Goroutines) {
 		}
 	}
 	for _, g := range all {
+		for i, h := range g.holds {
+			if h.by == nil {
+				g.holds[i].started = all.startedBy(h.id)
+			}
+		}
 		if len(g.holds) > 0 {
 			g.Waited = min(g.Waited, slices.MaxFunc(g.holds, func(a, b hold) int { return cmp.Compare(a.age, b.age) }).age)
 		}
 	}
 	return all
+}
+
+// startedBy returns the goroutines that another one has started, and that wait in the program's own code, but not for a lock.
+func (all Goroutines) startedBy(id int) []*Goroutine {
+	return slices.DeleteFunc(slices.Clone(all), func(g *Goroutine) bool {
+		return g.parent != id || g.WaitsForLock() || !slices.ContainsFunc(g.Stack, Frame.isOwn)
+	})
 }
 
 // Cycle has goroutines that each wait for a lock of the next one.
@@ -295,7 +314,12 @@ func (g *Goroutine) sentence() (text string, holder *Goroutine) {
 	}
 	switch h.by {
 	case nil:
-		return fmt.Sprintf("%s, and goroutine %d %s in %v and has ended", text, h.id, took, h.stack), nil
+		text = fmt.Sprintf("%s, and goroutine %d %s in %v and has ended", text, h.id, took, h.stack)
+		if len(h.started) > 0 {
+			last := h.started[len(h.started)-1]
+			text += fmt.Sprintf("; it has started %s, which %s", last.name(), last.Wait())
+		}
+		return text, nil
 	case g:
 		return fmt.Sprintf("%s, and %s itself in %v", text, took, h.stack), g
 	}

@@ -42,14 +42,25 @@ func locksIn(stacks string, standstill time.Duration) (waits []lockWait) {
 	slices.SortStableFunc(waiting, func(a, b *dump.Goroutine) int { return cmp.Compare(b.Waited, a.Waited) })
 	for _, g := range waiting {
 		wait := lockWait{text: "a long wait for a lock: " + all.Explain(g)}
-		if took, holderWaits := g.LastHold(); took != nil && g.Waited >= standstill/2 {
-			wait.mark, wait.isDeadlock = names.HeldLock(siteOf(took), siteOf(holderWaits)), holderWaits == nil
+		if hold := g.LastHold(); hold != nil && g.Waited >= standstill/2 {
+			wait.mark, wait.isDeadlock = markOfHold(hold), hold.Holder == nil && len(hold.Started) == 0
 		}
 		if !slices.ContainsFunc(waits, func(w lockWait) bool { return w.mark == wait.mark }) {
 			waits = append(waits, wait)
 		}
 	}
 	return waits
+}
+
+func markOfHold(h *dump.Hold) string {
+	if h.Holder != nil {
+		return names.HeldLock(siteOf(h.Took), siteOf(h.Holder.Stack))
+	}
+	var started []string
+	for _, g := range h.Started {
+		started = append(started, siteOf(g.Stack).Function)
+	}
+	return names.UnreleasedLock(siteOf(h.Took), started)
 }
 
 func siteOf(s dump.Stack) names.LockSite {

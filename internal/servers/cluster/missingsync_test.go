@@ -231,12 +231,13 @@ func TestLocksNameAStandstill(t *testing.T) {
 		"locks-twice": "a deadlock in main.serve and main.size, called by main.get",
 		"closure":     "a deadlock in main.main.func1 and main.size",
 		"holds-lock":  "a lock is held by main.flush, which waits in main.flush",
-		"leaks-lock":  "a lock is never released by main.serve",
+		"leaks-lock":  "an unreleased lock, taken in main.serve",
+		"passes-lock": "an unreleased lock, taken in main.serve, whose new goroutine waits in main.finish",
 	} {
 		v := withBugs(t, bug, writesAndDeletes...).Violations[0]
 		rule, _ := checker.SplitIdentity(names.In(v, names.CommitA7cda2a8))
 		old := campaign.KnownEntry{Rule: rule, Finding: rule + ": without faults", Exact: true}
-		if v.Identity() != "LIVE/no-progress: "+want || !old.Matches("mixed", v) || v.Harm.Deadlock == (bug == "holds-lock") {
+		if v.Identity() != "LIVE/no-progress: "+want || !old.Matches("mixed", v) || v.Harm.Deadlock == strings.Contains(want, " waits in ") {
 			t.Errorf("%s: %q, formerly %q", bug, v.Identity(), v.Older)
 		}
 	}
