@@ -74,7 +74,7 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string, last 
 		r.event(w, p, end)
 	}
 	if !r.json {
-		last.TestFlags = &summary.TestFlags{Leaks: r.flags.Leaks, MaxDelay: r.flags.MaxDelay}
+		last.TestFlags = &summary.TestFlags{Leaks: r.flags.Leaks, MaxDelay: r.flags.MaxDelay, Selects: r.flags.Run+r.flags.Skip != ""}
 		fmt.Fprint(w, last)
 	}
 }

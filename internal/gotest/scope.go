@@ -18,10 +18,10 @@ func (s *System) Tested(string) *evidence.Tested {
 	t.AddSearch(evidence.DemandDelay, int64(f.MaxDelay))
 	t.AddSearch(evidence.DemandTimeout, -int64(cmp.Or(f.Timeout, noTimeout)))
 	if f.Run != "" {
-		t.AddSearch("-run "+f.Run, -1)
+		t.AddSearch(evidence.DemandRun+f.Run, -1)
 	}
 	if f.Skip != "" {
-		t.AddSearch("-skip "+f.Skip, -1)
+		t.AddSearch(evidence.DemandSkip+f.Skip, -1)
 	}
 	for name, isOn := range map[string]bool{"-race": f.Race, evidence.DemandLeaks: f.Leaks, "-shuffle " + f.Shuffle: cmp.Or(f.Shuffle, noShuffle) != noShuffle} {
 		if isOn {

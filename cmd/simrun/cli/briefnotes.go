@@ -28,12 +28,8 @@ func (a *app) addBriefNotes(sum *summary.Summary, s *campaign.Summary, silent si
 	if len(warnings) > 0 {
 		warnings[0] = warning + " " + warnings[0]
 	}
-	sum.Known = knownFindings(s)
-	for _, line := range []briefLine{briefKnown(s, f.night), warnings} {
-		if len(line) > 0 {
-			sum.Warnings = append(sum.Warnings, strings.Join(line, "; "))
-		}
-	}
+	addBriefKnown(sum, s, f.night)
+	sum.Warnings = append(sum.Warnings, strings.Join(warnings, "; "))
 	if sum.Evidence == nil { // the evidence names them
 		unchecked.name("faults that never took effect", silent.idle)
 	}
@@ -85,8 +81,9 @@ func knownFindings(s *campaign.Summary) (all []summary.Known) {
 	return all
 }
 
-// briefKnown names the entries that need a look.
-func briefKnown(s *campaign.Summary, night *storedCampaign) (line briefLine) {
+// addBriefKnown adds the known findings, and names the entries that need a look.
+func addBriefKnown(sum *summary.Summary, s *campaign.Summary, night *storedCampaign) {
+	var line briefLine
 	var broad, expired, unused []string
 	for i, u := range s.Known {
 		switch {
@@ -103,5 +100,6 @@ func briefKnown(s *campaign.Summary, night *storedCampaign) (line briefLine) {
 	line.name("broad entries", broad)
 	line.name("expired entries", expired)
 	line.name("entries that matched no run", unused)
-	return append(line, night.replayNotes()...)
+	sum.Known = knownFindings(s)
+	sum.Warnings = append(sum.Warnings, strings.Join(append(line, night.replayNotes()...), "; "))
 }

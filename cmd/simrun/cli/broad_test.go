@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/report/summary"
 	"raftsim/scenarios/campaign"
 )
 
@@ -35,7 +36,9 @@ func TestBroadEntriesGetTheirReplacements(t *testing.T) {
 		if strings.Contains(text.String(), "through an older name") != (c.broad && c.entry.Finding != "") {
 			t.Errorf("%+v: %q", c, text.String())
 		}
-		if brief := strings.Join(briefKnown(s, nil), "; "); strings.Contains(brief, "broad entries: known.toml:1") != c.broad {
+		sum := new(summary.Summary)
+		addBriefKnown(sum, s, nil)
+		if brief := sum.String(); strings.Contains(brief, "broad entries: known.toml:1") != c.broad {
 			t.Errorf("%+v: %q", c, brief)
 		}
 	}

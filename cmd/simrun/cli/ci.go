@@ -10,6 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
+	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/stage"
@@ -165,7 +166,7 @@ func (f *FindingReport) check() check {
 		lines = append(lines, "In the store: "+f.State)
 	}
 	if f.Before != "" {
-		lines = append(lines, knownBefore(f.Before))
+		lines = append(lines, summary.KnownBefore(f.Before))
 	}
 	if len(f.Also) > 0 && f.Class == "" { // each failure of a Go test has its own check
 		lines = append(lines, alsoWords(f.Also, false))

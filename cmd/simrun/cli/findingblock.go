@@ -86,7 +86,7 @@ func writeLimitations(w io.Writer, v checker.Violation) {
 // writeCase says what limits the seed file of a finding, and gives the command for it.
 func (a *app) writeCase(w io.Writer, s *campaign.Summary, k campaign.Kept, f *campaignFlags) {
 	if k.Before != "" && a.subject.Reporter == nil {
-		writeItem(w, "", knownBefore(k.Before))
+		writeItem(w, "", summary.KnownBefore(k.Before))
 	}
 	for _, other := range s.Kept { // a finding can have several runs with a file
 		if other.Identity == k.Identity && a.subject.Reporter == nil { // a reporter tells of problems at once

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"raftsim/internal/check/names"
+	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
@@ -24,7 +25,7 @@ func (a *app) writeFinding(w io.Writer, k campaign.Kept, f *campaignFlags) {
 	wrap(w, "  ", "  ", campaign.ViolationLine(v))
 	fmt.Fprint(w, v.Notes("  "))
 	if k.Before != "" {
-		wrap(w, "  ", "  ", knownBefore(k.Before))
+		wrap(w, "  ", "  ", summary.KnownBefore(k.Before))
 	}
 	if k.Earlier != "" {
 		wrapWords(w, "  ", "    ", []string{"found before:", k.Earlier})
@@ -36,11 +37,6 @@ func (a *app) writeFinding(w io.Writer, k campaign.Kept, f *campaignFlags) {
 		writeCommands(w, "  ", commands[view:view+1])
 	}
 	fmt.Fprintln(w)
-}
-
-// knownBefore says how to list a violation that may follow from a known one.
-func knownBefore(rule string) string {
-	return fmt.Sprintf("Before that, the run broke %s, which is known. If that is the reason, list this violation with the line: with = %q", sim.Printable(rule), rule)
 }
 
 // explainedFaults is the most faults with which the case of an unfinished search is worth explaining.

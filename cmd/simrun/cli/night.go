@@ -93,10 +93,12 @@ func (a *app) openNight(ctx context.Context, f *campaignFlags, pages *pager, sho
 	}
 	n := &storedCampaign{Shard: shard, app: a, flags: f}
 	n.writeStart()
+	done := a.busy(firstSilence, "replaying the stored cases, and runs like them")
 	err = shard.Replay(func(r night.Replayed) {
 		n.replayed = append(n.replayed, r)
 		n.tell(r, show)
 	})
+	done()
 	for _, file := range shard.Skipped {
 		a.complain(fmt.Errorf("skipped %s: %s", file.Path, file.Why))
 	}

@@ -47,9 +47,16 @@ func (a *app) useReporter(ctx context.Context, f *campaignFlags, show *progress)
 // endReporter is reportCampaign for a subject with a reporter.
 func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 	var notes, text strings.Builder
-	writeNotes(&notes, "", slices.Concat(
-		findingNotes("no seed file, because there are too many messages:", unlisted(s)), timingNotes(s), knownNotes(s), a.messages.hiddenNotes(s),
-		f.night.hiddenNotes(s), f.night.replayNotes()))
+	sum := a.summaryOf(s, f)
+	ofEntries := slices.Concat(knownNotes(s), a.messages.hiddenNotes(s), f.night.hiddenNotes(s), f.night.replayNotes())
+	if a.isBrief() {
+		ofEntries = a.messages.hiddenNotes(s)
+		addBriefKnown(sum, s, f.night)
+		for i := range sum.Known { // the runs of other packages cannot show it
+			sum.Known[i].Tried = 0
+		}
+	}
+	writeNotes(&notes, "", slices.Concat(findingNotes("no seed file, because there are too many messages:", unlisted(s)), timingNotes(s), ofEntries))
 	if f.known != "" {
 		writeKnownLines(&notes, s, f.night, &a.messages)
 		writeExactEntries(&notes, s)
@@ -57,7 +64,6 @@ func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 	if a.quiet {
 		a.writeWithoutSummary(&notes, s, f)
 	}
-	sum := a.summaryOf(s, f)
 	switch {
 	case a.code == ExitInconclusive:
 		sum.Verdict = a.verdictLines(counted(s.Runs, "run") + ": no failure, but inconclusive")

@@ -11,6 +11,8 @@ const (
 	DemandDelay   = "-max-delay"
 	DemandLeaks   = "--leaks"
 	DemandTimeout = "-timeout"
+	DemandRun     = "-run "  // and the pattern
+	DemandSkip    = "-skip " // and the pattern
 )
 
 func (v *Verdict) judgeTests(c *Counts) {

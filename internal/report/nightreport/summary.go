@@ -1,7 +1,7 @@
 package nightreport
 
 import (
-	"maps"
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -57,6 +57,9 @@ func (r *Report) Summary(o *Outline, verbose bool, fold func(campaign.Command) s
 			s.Known = append(s.Known, summary.Known{Name: name(f.Identity), Runs: f.Runs, Tried: f.Tried})
 		}
 	}
+	if broad := r.broadEntries(); len(broad) > 0 && !verbose {
+		s.Warnings = append(s.Warnings, line("broad entries, which can hide new bugs: %s", some(broad, mostReasons)))
+	}
 	for _, used := range r.Exemptions {
 		if e, found := exemptionNamed(used.Name); found {
 			s.Exemptions.Add(e)
@@ -108,22 +111,39 @@ func (f *Finding) firstCommand() []campaign.Command {
 	return card.Replay()
 }
 
-// testFlagsOf returns the flags that each package of Go tests had in some campaign of a night, or nil without such packages.
-func testFlagsOf(plans []store.PlanResult) *summary.TestFlags {
-	leaks, delays := map[string]int64{}, map[string]int64{} // by package
+// testFlagsOf returns what each package of Go tests has had in some campaign of a night, or nil without such packages.
+func testFlagsOf(plans []store.PlanResult) (least *summary.TestFlags) {
+	byPackage := map[string]summary.TestFlags{}
 	for i := range plans {
 		for scenario, scope := range plans[i].Scopes {
-			if scope[evidence.DemandTimeout] != 0 {
-				leaks[scenario] = max(leaks[scenario], scope[evidence.DemandLeaks])
-				delays[scenario] = max(delays[scenario], scope[evidence.DemandDelay])
+			if scope[evidence.DemandTimeout] == 0 {
+				continue
 			}
+			f := summary.TestFlags{Leaks: scope[evidence.DemandLeaks] > 0, MaxDelay: time.Duration(scope[evidence.DemandDelay])}
+			for demand := range scope {
+				f.Selects = f.Selects || strings.HasPrefix(demand, evidence.DemandRun) || strings.HasPrefix(demand, evidence.DemandSkip)
+			}
+			if o, has := byPackage[scenario]; has {
+				f = summary.TestFlags{Leaks: f.Leaks || o.Leaks, MaxDelay: max(f.MaxDelay, o.MaxDelay), Selects: f.Selects && o.Selects}
+			}
+			byPackage[scenario] = f
 		}
 	}
-	if len(delays) == 0 {
-		return nil
+	for _, f := range byPackage {
+		o := cmp.Or(least, &f)
+		least = &summary.TestFlags{Leaks: f.Leaks && o.Leaks, MaxDelay: min(f.MaxDelay, o.MaxDelay), Selects: f.Selects || o.Selects}
 	}
-	least := func(levels map[string]int64) int64 { return slices.Min(slices.Collect(maps.Values(levels))) }
-	return &summary.TestFlags{Leaks: least(leaks) > 0, MaxDelay: time.Duration(least(delays))}
+	return least
+}
+
+// broadEntries returns the places of the entries that can hide a new bug.
+func (r *Report) broadEntries() (places []string) {
+	for _, e := range r.Entries {
+		if e.Broad && e.Runs > 0 {
+			places = append(places, name(e.Place))
+		}
+	}
+	return places
 }
 
 // exemptionNamed does not find an exemption of a newer version.

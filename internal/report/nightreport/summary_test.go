@@ -27,6 +27,7 @@ func TestEachFindingHasItsRateItsSymptomAndOneCommand(t *testing.T) {
 		"ES/new (new), in 10 of 1,000 runs n1 and n2 lead in term 3 explain ", // a case of an older store
 		"in 20 of 1,000 runs sentence of ES/unlisted No known entry accepts it. reproduce ",
 		"The broad entry known.toml:5 hides it (old).",
+		"broad entries, which can hide new bugs: known.toml:5 ",
 	} {
 		if !strings.Contains(got, want) || strings.Contains(got, "\x1b") {
 			t.Errorf("want %q, and no escape, in:\n%s", want, got)
@@ -58,6 +59,10 @@ func TestAGreenNightOfTestsSaysWhatItHasLeftOut(t *testing.T) {
 		}
 	}
 	check("goroutine leaks (--leaks); goroutine delays above 1ms (--max-delay); ")
+
+	counts.Leaked.Add("b TestB: waits", 1)
+	night.Plans[0].Scopes["b"][evidence.DemandSkip+"Slow"] = -1
+	check("goroutine leaks, although there are some (--leaks); goroutine delays above 1ms (--max-delay); the tests that -run or -skip leaves out; ")
 
 	second := night.Plans[0]
 	second.Scopes = map[string]store.Scope{"b": scope(1, time.Minute)}

@@ -56,6 +56,11 @@ func operationNames(v checker.Violation) string {
 	return " (" + strings.Join(all, ", ") + ")"
 }
 
+// KnownBefore says how to list a violation that may follow from a known one.
+func KnownBefore(rule string) string {
+	return fmt.Sprintf("Before that, the run broke %s, which is known. If that is the reason, list this violation with the line: with = %q", sim.Printable(rule), rule)
+}
+
 // Items returns the lines below the name of a finding.
 func Items(items []string) string {
 	var text strings.Builder

@@ -59,8 +59,19 @@ func (f Finding) Compare(other Finding) int {
 
 // Known is a finding that a known entry covers.
 type Known struct {
-	Name        string
-	Runs, Tried uint64
+	Name  string
+	Runs  uint64 // 0 if only a stored case has shown it
+	Tried uint64 // 0 if it is unknown how many runs could show it
+}
+
+func (k Known) where() string {
+	switch {
+	case k.Runs == 0:
+		return "a stored case"
+	case k.Tried == 0:
+		return evidence.Counted(k.Runs, "run")
+	}
+	return fmt.Sprintf("%d of %s", k.Runs, evidence.Counted(k.Tried, "run"))
 }
 
 // knownLines has the most frequent findings first, so that one which grows stays in sight.
@@ -71,7 +82,7 @@ func (s *Summary) knownLines() (lines []string) {
 		if rest := len(known) - i; i == mostShown && rest > 1 {
 			return append(lines, fmt.Sprintf("%s%d more, each in at most %s", title, rest, evidence.Counted(k.Runs, "run")))
 		}
-		lines = append(lines, fmt.Sprintf("%s%s in %d of %s", title, k.Name, k.Runs, evidence.Counted(k.Tried, "run")))
+		lines = append(lines, title+k.Name+" in "+k.where())
 	}
 	return lines
 }

@@ -50,7 +50,7 @@ func (s *Summary) unchecked() (items []string) {
 		for _, gap := range gaps {
 			items = append(items, gap.Brief())
 		}
-		items = slices.Concat(items, s.TestFlags.unchecked(), uncheckedInTests(&v.Counts))
+		items = slices.Concat(items, s.TestFlags.unchecked(&v.Counts), uncheckedInTests(&v.Counts))
 	}
 	return slices.Concat(items, s.Unchecked, s.exempt())
 }
@@ -59,16 +59,24 @@ func (s *Summary) unchecked() (items []string) {
 type TestFlags struct {
 	Leaks    bool
 	MaxDelay time.Duration
+	Selects  bool // -run or -skip is set
 }
 
-func (f *TestFlags) unchecked() (items []string) {
-	if f == nil {
+func (f *TestFlags) unchecked(c *evidence.Counts) (items []string) {
+	switch {
+	case f == nil:
 		return nil
-	}
-	if !f.Leaks {
+	case f.Leaks:
+	case len(c.Leaked) > 0:
+		items = append(items, "goroutine leaks, although there are some (--leaks)")
+	default:
 		items = append(items, "goroutine leaks (--leaks)")
 	}
-	return append(items, fmt.Sprintf("goroutine delays above %v (--max-delay)", f.MaxDelay))
+	items = append(items, fmt.Sprintf("goroutine delays above %v (--max-delay)", f.MaxDelay))
+	if f.Selects {
+		items = append(items, "the tests that -run or -skip leaves out")
+	}
+	return items
 }
 
 // uncheckedInTests names the Go tests that may not have run.
