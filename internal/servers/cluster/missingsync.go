@@ -238,11 +238,26 @@ func (s *syncSearch) findFirst(shows []shown, trace *syncTrial) *cause {
 		if trace == nil || trace.until < v.at {
 			trace = s.try(&syncTrial{hasStacks: true, durable: s.durable, until: v.at}).syncTrial
 		}
-		if found, mayBeOther := s.find(v, trace); !mayBeOther {
+		found, mayBeOther := s.find(v, trace)
+		if found != nil {
 			return found
+		}
+		if !mayBeOther && !s.needsLaterLoss(v) {
+			break
 		}
 	}
 	return nil
+}
+
+// needsLaterLoss reports whether a violation comes from a power loss after its time. That time is too early if the checker of a
+// client names only the operations whose effect was lost.
+func (s *syncSearch) needsLaterLoss(v shown) bool {
+	before := s.lossesBefore(v)
+	if before == 0 || before == len(s.world.counts.powerLossTimes) {
+		return false
+	}
+	t := s.try(&syncTrial{border: border{loss: before}, durable: s.durable, until: v.until})
+	return t.hasVerdict && !t.has(v)
 }
 
 // experiment is the result for one run.

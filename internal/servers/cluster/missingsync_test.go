@@ -36,24 +36,33 @@ var writesAndDeletes = []string{
 	"op c1 t0 = put k0 at n1 from 20ms", "op c1 t1 = put k1 at n1 from 40ms", "op c1 t2 = delete k1 at n1 from 200ms",
 }
 
-// caseWithBugs returns a case of testdata/causes with only the listed operations.
-func caseWithBugs(t *testing.T, bugs string, lines ...string) (*scenarios.Catalogue, *scenarios.Case) {
-	t.Helper()
-	testlevel.Costly(t, "builds programs")
-	f, err := clusterfile.Parse("cluster.toml", []byte(`version = 1
-faults = { timeout = "200ms", recovery = "3s" }
-[[client]]
-http = 8000
+// These are the clients of testdata/causes, as lines of a cluster.toml.
+const (
+	plainClient = `http = 8000
 get = "GET /?k=${key}"
 put = "PUT /?k=${key}&v=${value}"
 delete = "DELETE /?k=${key}"
 missing = [404]
-no_effect = [409]
+no_effect = [409]`
+	clientWithChecker = `dir = "testdata/causes/client"
+package = "."
+[workload]
+model = "own"
+operations = { put = 1, get = 1 }`
+)
+
+// caseWithBugs returns a case of testdata/causes with only the listed operations.
+func caseWithBugs(t *testing.T, client, bugs string, lines ...string) (*scenarios.Catalogue, *scenarios.Case) {
+	t.Helper()
+	testlevel.Costly(t, "builds programs")
+	f, err := clusterfile.Parse("cluster.toml", []byte(`version = 1
+faults = { timeout = "200ms", recovery = "3s" }
 [[server]]
 dir = "testdata/causes"
 package = "."
 ready = { port = 8000 }
-`), faultsOfFiles())
+[[client]]
+`+client), faultsOfFiles())
 	s := &System{serverArgs: strings.Fields(bugs), file: f}
 	if err == nil {
 		err = s.Compile(t.Context())
@@ -72,7 +81,12 @@ ready = { port = 8000 }
 
 func withBugs(t *testing.T, bugs string, lines ...string) trial {
 	t.Helper()
-	cat, c := caseWithBugs(t, bugs, lines...)
+	return withClient(t, plainClient, bugs, lines...)
+}
+
+func withClient(t *testing.T, client, bugs string, lines ...string) trial {
+	t.Helper()
+	cat, c := caseWithBugs(t, client, bugs, lines...)
 	rec, res, err := scenarios.NewRunner(cat).Record(c, nil, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -121,6 +135,15 @@ func TestOtherBugsAreNotBlamedOnASync(t *testing.T) {
 		if r.Verdict != scenarios.Violation || slices.ContainsFunc(r.findings(), names.IsMissingSync) {
 			t.Errorf("%s: %v %q", bug, r.Verdict, r.findings())
 		}
+	}
+}
+
+func TestAViolationBeforeItsPowerLossDoesNotEndTheSearch(t *testing.T) {
+	r := withClient(t, clientWithChecker, "rename",
+		lossOfPower, // it takes only the harmless file pid
+		"op c1 t0 = put k0 at n1 from 600ms", "power-at n1 #1 = at 800ms for 10ms", "op c1 t1 = get k0 at n1 from 900ms")
+	if got := r.findings(); !slices.Equal(got, []string{lostRename, "LIN/own-judge: write-stays"}) {
+		t.Errorf("got %q", got)
 	}
 }
 
@@ -195,7 +218,7 @@ func TestAnEntryCoversOnlyItsCallers(t *testing.T) {
 }
 
 func TestOnlyAnotherKnownSyncPermitsAFix(t *testing.T) {
-	cat, c := caseWithBugs(t, "rename", append(writesAndDeletes, lossOfPower)...)
+	cat, c := caseWithBugs(t, plainClient, "rename", append(writesAndDeletes, lossOfPower)...)
 	var known campaign.Known
 	if err := known.Parse(nil, "known.toml", []byte(strings.Join(names.EntryLines(lostRename), "\n"))); err != nil {
 		t.Fatal(err)
@@ -293,7 +316,7 @@ func TestEachDiskErrorIsAnEvent(t *testing.T) {
 }
 
 func TestASmallCaseHasOnlyTheWriteThatIsLost(t *testing.T) {
-	cat, c := caseWithBugs(t, "rename", "bulk #0 = at 10ms 40 writes over 400ms", lossOfPower)
+	cat, c := caseWithBugs(t, plainClient, "rename", "bulk #0 = at 10ms 40 writes over 400ms", lossOfPower)
 	small, err := shrink.Do(t.Context(), shrink.Config{Catalogue: cat, Case: c, Identity: lostRename, Workers: 1, Runs: 15})
 	if err != nil {
 		t.Fatal(err)
