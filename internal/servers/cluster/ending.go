@@ -38,7 +38,27 @@ const linesOfAnExit = 10
 
 // ending says how the process has ended. A fault names that, whatever its handler has done.
 func (n *node) ending(exit native.Exit) ending {
-	byOutput, fault := n.endingByOutput(exit), n.life.process.HandledFault()
+	fault := n.life.process.HandledFault()
+	e := n.endingByFault(exit, fault)
+	if message := n.life.output.beforeAbort; message != nil && cmp.Or(fault.Signal, exit.Signal) == native.SIGABRT {
+		e.addMessage(message)
+	}
+	return e
+}
+
+// addMessage keeps two aborts apart whose handler logs the same words. Those stay in the mark, because a handler can also flush the log.
+func (e *ending) addMessage(beforeSignal *logs.Panic) {
+	wordsOf := func(mark string) string { return strings.TrimLeft(strings.TrimPrefix(mark, "SIGABRT"), ":, ") }
+	if strings.Contains(e.mark, wordsOf(beforeSignal.Mark)) {
+		return
+	}
+	e.handlerMark = cmp.Or(e.handlerMark, e.mark)
+	e.mark = beforeSignal.Mark + ", then " + wordsOf(e.mark)
+	e.text += ". Before its handler ran: " + firstLineOf(*beforeSignal)
+}
+
+func (n *node) endingByFault(exit native.Exit, fault native.Fault) ending {
+	byOutput := n.endingByOutput(exit)
 	crash := logs.FaultCrash(int(fault.Signal), fault.Stack)
 	isNamedAbort := fault.Signal == native.SIGABRT && byOutput.bySignal // that name also has its message
 	if crash == nil || isNamedAbort {

@@ -10,6 +10,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
+	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/machinecopy"
 	"raftsim/internal/servers/clusterfile"
@@ -107,6 +108,7 @@ type output struct {
 	repeats     storyRepeats
 	shown       struct{ file, line string } // the last one of showLine
 	interrupted bool                        // a panic ends the open line
+	beforeAbort *logs.Panic                 // what the output said when the process sent SIGABRT; nil until it writes again
 
 	crashing bool // like dumping, but a line of the program does not set it
 	unjudged int  // so many of the last bytes are new to judgeRecovered
@@ -127,6 +129,9 @@ const outputKept = 256 << 10
 // written takes output. A panic writes its lines in many pieces.
 func (n *node) written(l *life, b []byte) {
 	o := &l.output
+	if o.beforeAbort == nil && l.process != nil && l.process.Abort() != nil {
+		o.beforeAbort = logs.SignalCrash(int(native.SIGABRT), n.lastOutput(), n.ageOfLine, n.world.file.Timeout)
+	}
 	if string(b) == "panic: " || string(b) == "fatal error: " {
 		if o.crashing = true; o.open > 0 && o.tail[len(o.tail)-1] != '\t' {
 			o.interrupted = true

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"raftsim/internal/check/names"
 )
 
 // failInC runs the function fail of the server in C. key is a further line of [[server]].
@@ -145,4 +147,19 @@ func TestAHandlerThatExitsDoesNotChangeAnAbort(t *testing.T) {
 	}
 	failInC(t, "full-hides-aborts", noSpace, "").ends(t, "", "")
 	failInC(t, "full-hides-frees", noSpace, "").ends(t, "CRASH/program-ended", "SIGABRT")
+}
+
+func TestTheWordsOfAHandlerDoNotJoinTwoAborts(t *testing.T) {
+	for _, handling := range []string{"exit", "resend", "return"} {
+		for _, message := range []string{"a gap", "a loop"} {
+			v, _ := failInC(t, "logs-"+handling, "ERROR "+message+"\n", "").Primary()
+			old := names.In(v, names.CommitA7cda2a8)
+			if !strings.HasPrefix(v.Mark, "SIGABRT: "+message+", then caught a signal, call site ") || !strings.Contains(old, "caught a signal") {
+				t.Errorf("%s after %s: %q, formerly %q", handling, message, v.Identity(), old)
+			}
+		}
+	}
+	if v, _ := failInC(t, "logs-exit", "FATAL a gap\n", "").Primary(); !strings.HasPrefix(v.Mark, "SIGABRT: a gap, call site ") {
+		t.Errorf("a fatal message gives %q", v.Identity())
+	}
 }

@@ -66,6 +66,7 @@ static void abort_at_signal(int number) { abort(); }
 static const char *handling;
 
 static void on_fault(int number) {
+	if (!strncmp(handling, "logs-", 5)) say("FATAL caught a signal\n"), handling += 5;
 	if (!strcmp(handling, "abort")) abort();
 	if (!strcmp(handling, "exit")) _exit(0);
 	if (!strcmp(handling, "fault")) *(volatile char *)24 = 3;
@@ -92,6 +93,7 @@ static void fail(const char *how, char *text) {
 		how += 5;
 	}
 	if (!strncmp(how, "hides-", 6)) handling = "exit", signal(SIGABRT, on_fault), how += 6;
+	if (!strncmp(how, "logs-", 5)) handling = how, signal(SIGABRT, on_fault), how = "aborts";
 	if (!strcmp(how, "ends")) pthread_create(&t, 0, say, text);
 	if (!strcmp(how, "async")) pthread_create(&t, 0, say, ""), usleep(80000);
 	if (!strcmp(how, "async") || !strcmp(how, "stays")) pthread_create(&t, 0, say_and_stay, text);
