@@ -19,9 +19,10 @@ type definition struct {
 	name, receiver string
 	file           string
 	lines          lineRange
-	uses           []string          // a selector begins with a dot
+	uses           []string          // a selector begins with a dot; see also noArguments
 	imports        map[string]string // of its file: by path, the probable name
 	needsTest      bool
+	needsArgument  bool
 	isFunction     bool
 	callsHelper    bool
 	hasCall        bool
@@ -30,6 +31,9 @@ type definition struct {
 }
 
 type definitions []definition
+
+// noArguments follows a selector that is called without any. So wg.Wait() does not use a method Wait(t).
+const noArguments = "()"
 
 func readPackage(files []native.File) (all definitions) {
 	for _, f := range files {
@@ -48,6 +52,7 @@ func readPackage(files []native.File) (all definitions) {
 			if isFunction { // a library of assertions has its own interface for a testing.T, and calls its Helper
 				isAssertion := d.callsHelper && !d.needsTest && strings.HasPrefix(f.Name, otherModules)
 				d.needsTest = isAssertion || namesTest(function.Type)
+				d.needsArgument = slices.ContainsFunc(function.Type.Params.List, isRequired)
 			}
 			variable, isVariable := node.(*ast.ValueSpec)
 			onlyChecksType := isVariable && name == "_" && variable.Type != nil
@@ -71,6 +76,11 @@ func readPackage(files []native.File) (all definitions) {
 		})
 	}
 	return all
+}
+
+func isRequired(parameter *ast.Field) bool {
+	_, isVariadic := parameter.Type.(*ast.Ellipsis)
+	return !isVariadic
 }
 
 func importNames(file *ast.File) map[string]string {
@@ -116,6 +126,11 @@ func (d *definition) note(node ast.Node) (looksInside bool) {
 	case *ast.CallExpr:
 		method, isMethod := n.Fun.(*ast.SelectorExpr)
 		d.hasCall, d.callsHelper = true, d.callsHelper || isMethod && method.Sel.Name == "Helper"
+		if isMethod && len(n.Args) == 0 {
+			d.uses = append(d.uses, "."+method.Sel.Name+noArguments)
+			ast.Inspect(method.X, d.note)
+			return false
+		}
 	case *ast.Field: // its name uses nothing
 		ast.Inspect(n.Type, d.note)
 		return false
@@ -136,7 +151,7 @@ func (d definition) isEntry() bool {
 func (d *definition) isReached(used map[string]bool) bool {
 	isOffered := token.IsExported(d.name) && (!d.needsTest || d.isCalled)
 	if d.receiver != "" {
-		return used[d.receiver] && (isOffered || used["."+d.name])
+		return used[d.receiver] && (isOffered || used["."+d.name] || !d.needsArgument && used["."+d.name+noArguments])
 	}
 	return isOffered || used[d.name] || d.runsAtStart
 }
@@ -193,17 +208,23 @@ func (c calls) add(callers definitions) {
 func (s *sortedDefinitions) calledAs(importPath string, called calls) *sortedDefinitions {
 	all := slices.Concat(s.offered, s.forTests)
 	for i, d := range all {
-		c := call{name: d.name}
-		if d.receiver == "" {
-			c.importPath = importPath
+		from := importPath
+		if d.receiver != "" {
+			from = ""
 		}
-		all[i].isCalled = called[c]
+		isCalledBare := called[call{importPath: from, name: d.name + noArguments}]
+		all[i].isCalled = called[call{importPath: from, name: d.name}] || isCalledBare && !d.needsArgument
 	}
 	return all.sorted()
 }
 
 func (all definitions) functions() int {
 	return len(slices.DeleteFunc(slices.Clone(all), func(d definition) bool { return !d.isFunction }))
+}
+
+// actsWhenImported reports whether a package may register its code elsewhere, as a driver does.
+func (s *sortedDefinitions) actsWhenImported() bool {
+	return slices.ContainsFunc(s.offered, func(d definition) bool { return d.runsAtStart && (d.name == "init" || d.name == "_") })
 }
 
 // importsForTests reports whether only the test code of a file uses one of its imports.

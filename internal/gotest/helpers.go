@@ -63,7 +63,7 @@ func (others otherPackages) testCode(helpers map[string]bool) (files []native.Fi
 // helperFolders returns the packages that the tests import, directly or not. It leaves out the code under test: the package
 // itself, the top package of its module, the module's programs, and all that these import.
 func (s *System) helperFolders(others otherPackages) map[string]bool {
-	imports := s.importGraph(others, func(file, _ string) bool { return path.Dir(file) == s.module.tested })
+	imports := s.importGraph(others, func(file native.File, _ string) bool { return path.Dir(file.Name) == s.module.tested })
 	helpers := imports.from(theTests)
 	for folder := range imports.from(theCode) {
 		delete(helpers, folder)
@@ -81,14 +81,14 @@ func (g importGraph) from(folders ...string) map[string]bool {
 }
 
 // importGraph asks isForTests about each import of a file that also imports package testing.
-func (s *System) importGraph(others otherPackages, isForTests func(file, imported string) bool) importGraph {
+func (s *System) importGraph(others otherPackages, isForTests func(file native.File, imported string) bool) importGraph {
 	imports := importGraph{theCode: {moduleTop, s.module.tested}}
 	add := func(from string, paths ...string) {
 		for _, imported := range paths {
 			if folder := path.Join(otherModules, imported); others[folder].Dir != "" {
 				imports[from] = append(imports[from], folder)
-			} else if below, ours := strings.CutPrefix(imported+"/", s.modulePath()+"/"); ours {
-				imports[from] = append(imports[from], path.Join(moduleTop, below))
+			} else if folder := s.localFolder(imported); folder != "" {
+				imports[from] = append(imports[from], folder)
 			}
 		}
 	}
@@ -107,7 +107,7 @@ func (s *System) importGraph(others otherPackages, isForTests func(file, importe
 			imports[theCode] = append(imports[theCode], from)
 		}
 		for _, imported := range paths {
-			if isTest || mayHelp && isForTests(f.Name, imported) {
+			if isTest || mayHelp && isForTests(f, imported) {
 				add(theTests, imported)
 			} else {
 				add(from, imported)
@@ -115,6 +115,20 @@ func (s *System) importGraph(others otherPackages, isForTests func(file, importe
 		}
 	}
 	return imports
+}
+
+// localFolder returns "" for a package of another module.
+func (s *System) localFolder(importPath string) string {
+	if below, isOurs := strings.CutPrefix(importPath+"/", s.modulePath()+"/"); isOurs {
+		return path.Join(moduleTop, below)
+	}
+	return ""
+}
+
+// isBlankImport reports whether a file imports a package only for what that does at the start of a program.
+func isBlankImport(f native.File, imported string) bool {
+	file, _ := parser.ParseFile(token.NewFileSet(), "", f.Content, parser.ImportsOnly) // see addFile
+	return importNames(file)[imported] == "_"
 }
 
 func importsOf(source []byte) (paths []string) {

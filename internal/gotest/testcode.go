@@ -49,9 +49,13 @@ func (s *System) testCodeWith(others otherPackages) testCode {
 	maps.Copy(folders, local)
 	var used, tested map[string]bool
 	for hasGrown := true; hasGrown; { // a function that becomes tested code brings its imports and its callees
-		imports := s.importGraph(others, func(file, imported string) bool {
-			folder := local[path.Dir(file)]
-			return folder == nil || folder.read().importsForTests(path.Base(file), imported)
+		imports := s.importGraph(others, func(file native.File, imported string) bool {
+			folder := local[path.Dir(file.Name)]
+			if folder == nil {
+				return true
+			}
+			mayRegister := isBlankImport(file, imported) || local[s.localFolder(imported)].read().actsWhenImported()
+			return !mayRegister && folder.read().importsForTests(path.Base(file.Name), imported)
 		})
 		used = imports.from(theTests, s.module.tested)
 		tested = imports.from(s.subjects(others, used, local)...)

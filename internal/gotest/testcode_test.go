@@ -33,8 +33,19 @@ func retry() {} // none
 func Put(log any) { log.(testing.TB).Helper() } // none
 func Open(t testing.TB) {} // none
 func Serve() { testing.Testing(); backoff.Wait() } // none`,
-		"cmd/main.go": "package main; import \"m/a\"; func main() { a.Open(nil) }",
-		"api/api.go":  "package api; import (db \"m/go-db\"; . \"m/dot\"); func Save() { db.Commit(nil); db.New().Flush(nil); Dotted(nil) }",
+		"a/drivers.go": `package a
+import ("testing"; _ "m/internal/blank"; "m/internal/named"; "m/internal/plain"; _ "other.org/driver")
+func Fill(t testing.TB) { for _, k := range named.Keys { plain.Wait(k) } } // a e2e`,
+		"a/stop.go": `package a
+func (s *Server) Stop() { s.jobs.Join(); s.drain(); s.Flush() } // none
+func (s *Server) Join(t testing.TB) {} // a e2e
+func (s *Server) Flush(t ...testing.TB) {} // none
+func (s *Server) drain() {} // none`,
+		"internal/blank/b.go": "package blank\nfunc Save() {} // none",
+		"internal/named/n.go": "package named\nfunc init() { register(save) }\nfunc save() {} // none",
+		"internal/plain/p.go": "package plain\nvar Err = errors.New(\"\")\nfunc Wait() {} // a",
+		"cmd/main.go":         "package main; import \"m/a\"; func main() { a.Open(nil) }",
+		"api/api.go":          "package api; import (db \"m/go-db\"; . \"m/dot\"); func Save() { db.Commit(nil); db.New().Flush(nil); Dotted(nil) }",
 		"go-db/db.go": `package store
 import ("testing"; e "m/internal/engine")
 type DB struct{}
@@ -68,9 +79,9 @@ func (*DB) Fill(t testing.TB) {} // a`,
 		for name, text := range module {
 			s.module.files = append(s.module.files, native.File{Name: "/src/" + name, Content: []byte(text)})
 		}
-		code := s.testCodeWith(otherPackages{"/modules/other.org/queue": released, "/modules/other.org/eventually": released})
+		code := s.testCodeWith(otherPackages{"/modules/other.org/queue": released, "/modules/other.org/driver": released, "/modules/other.org/eventually": released})
 		s.testCode = func() testCode { return code }
-		if code.Packages["other.org/queue"] || !code.Packages["other.org/eventually"] {
+		if code.Packages["other.org/queue"] || code.Packages["other.org/driver"] || !code.Packages["other.org/eventually"] {
 			t.Errorf("for %s: %v", tested, code.Packages)
 		}
 		for name, text := range module {
