@@ -20,12 +20,13 @@ type Case struct {
 	Scenario    string    `json:"scenario"`
 	Set         []string  `json:"set,omitempty"` // Plan.Set
 	Seed        uint64    `json:"seed"`
-	Known       string    `json:"known,omitempty"` // Place of the entry that accepted it; "": it counts
-	Size        uint64    `json:"size"`            // a smaller case has a smaller size, for example its steps
-	Shrunk      bool      `json:"shrunk"`          // the search for a smaller case has finished
-	Test        string    `json:"test,omitempty"`  // checker.Violation.Test
-	Detail      string    `json:"detail"`          // the violation's sentence
-	Brief       []string  `json:"brief,omitempty"` // the items below its name in a summary; older stores have none
+	Known       string    `json:"known,omitempty"`        // Place of the entry that accepted it; "": it counts
+	Size        uint64    `json:"size"`                   // a smaller case has a smaller size, for example its steps
+	Shrunk      bool      `json:"shrunk"`                 // the search for a smaller case has finished
+	Test        string    `json:"test,omitempty"`         // checker.Violation.Test
+	Detail      string    `json:"detail"`                 // the violation's sentence
+	Brief       []string  `json:"brief,omitempty"`        // the items below its name in a summary; older stores have none
+	KnownBefore string    `json:"known_before,omitempty"` // the rule that its run broke first, if that was known in its night
 	Explanation string    `json:"explanation,omitempty"`
 	Commands    []Command `json:"commands,omitempty"`
 	SizeWords   string    `json:"size_words,omitempty"` // "2 disturbances, 3 operations"; "" if it was not shrunk

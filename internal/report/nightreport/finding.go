@@ -47,10 +47,11 @@ type Finding struct {
 	Replays  []store.Replay     `json:"replays,omitempty"`       // of stored cases, in the night
 	Commands []campaign.Command `json:"commands"`
 
-	earlier    []string // see store.Finding
-	expired    string   // the place of an entry that no longer accepts it
-	backIn     string   // the night in which it was last back again
-	rateNights uint64   // in which it was seen since it was new or back again
+	earlier     []string // see store.Finding
+	expired     string   // the place of an entry that no longer accepts it
+	backIn      string   // the night in which it was last back again
+	rateNights  uint64   // in which it was seen since it was new or back again
+	knownBefore string   // see store.Case.KnownBefore
 }
 
 // Seen is a night and its build.
@@ -130,6 +131,9 @@ func finding(from *store.Finding, last *store.Night, p Place) Finding {
 	if f.Case = p.caseOf(from.Case); f.Case != nil {
 		f.Detail = cmp.Or(from.Case.Detail, f.Detail) // it fits the explanation and the commands
 		f.Commands = p.caseCommands(f.Case)
+		if from.Case.Night == last.Name { // a later night can have another known list
+			f.knownBefore = from.Case.KnownBefore
+		}
 	}
 	for i := range from.Others {
 		if c := p.caseOf(&from.Others[i]); c != nil {

@@ -85,12 +85,18 @@ func (c cause) title() string {
 // brief returns the items below the title. Of the cases, it has only what hints at a second bug.
 func (c cause) brief() (items []string) {
 	lead := c.findings[0]
-	if lead.Case == nil || lead.Case.brief == nil {
-		items = append(c.knownCauses(), line("%s", lead.Detail))
-	} else {
-		for _, item := range lead.Case.brief[:min(len(lead.Case.brief), mostLines)] {
+	ofCase := []string{lead.Detail}
+	if lead.Case != nil && lead.Case.brief != nil {
+		ofCase = lead.Case.brief[:min(len(lead.Case.brief), mostLines)]
+	}
+	items = c.knownCauses()
+	for _, item := range ofCase {
+		if lead.Cause == "" || !strings.HasPrefix(item, summary.CauseTitle) { // the case can have the lines of an older build
 			items = append(items, line("%s", item))
 		}
+	}
+	if lead.knownBefore != "" {
+		items = append(items, line("%s", summary.KnownBefore(lead.knownBefore)))
 	}
 	items = append(items, c.also()...)
 	if needs := c.needs(); len(needs) > 1 {

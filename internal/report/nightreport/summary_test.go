@@ -1,6 +1,7 @@
 package nightreport
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -68,4 +69,21 @@ func TestAGreenNightOfTestsSaysWhatItHasLeftOut(t *testing.T) {
 	second.Scopes = map[string]store.Scope{"b": scope(1, time.Minute)}
 	night.Plans = append(night.Plans, second)
 	check("goroutine delays above 1s (--max-delay); ")
+}
+
+func TestAnOlderCaseGivesNoOutdatedCauseOrAdvice(t *testing.T) {
+	s := allStates(t, t.TempDir()).store
+	h, err := s.History(store.Expect{})
+	must(t, err)
+	f := &h.Findings[slices.IndexFunc(h.Findings, func(f store.Finding) bool { return f.Identity == "ES/new" })]
+	f.Cause, f.Case.Brief, f.Case.KnownBefore = "line 50", []string{"cause: line 45", "seen: a loss"}, "ES/first"
+	for night, want := range map[string]string{
+		h.Last().Name:    "runs cause: line 50 seen: a loss Before that, the run broke ES/first, ",
+		h.Nights[0].Name: "runs cause: line 50 seen: a loss explain ",
+	} {
+		f.Case.Night = night
+		if got := shortText(New(h, Place{Files: s.Files()})); !strings.Contains(got, want) {
+			t.Errorf("want %q for a case of night %s in:\n%s", want, night, got)
+		}
+	}
 }

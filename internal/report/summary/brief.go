@@ -11,6 +11,9 @@ import (
 	"raftsim/sim"
 )
 
+// CauseTitle begins the item of Brief that has the cause.
+const CauseTitle = "cause: "
+
 // Brief returns the items below the name of a finding: its cause if that is known, what the clients saw, and remarks.
 func Brief(v checker.Violation) (items []string) {
 	add := func(title, text string) {
@@ -18,7 +21,7 @@ func Brief(v checker.Violation) (items []string) {
 			items = append(items, title+sim.Printable(text))
 		}
 	}
-	add("cause: ", cmp.Or(names.BriefCause(v.MissingSync), v.Parts.Locks))
+	add(CauseTitle, cmp.Or(names.BriefCause(v.MissingSync), v.Parts.Locks))
 	add(symptom(v))
 	for line := range strings.Lines(v.Limitations) {
 		add("note: ", line)

@@ -29,7 +29,6 @@ type liveCase struct {
 	isUnconfirmed bool   // it is stored without any further run
 	isMeasured    bool   // the campaign has spent all its time for similar runs
 	remark        string // on the run that has found it, see checker.Parts.OnCase
-	knownBefore   string // the same for campaign.Kept.Before
 }
 
 // search is store.Case.Search: what a report says about the search that has found the case.
@@ -148,7 +147,7 @@ func (s *Shard) keepFirst(f store.Sighting, k campaign.Kept, always bool) error 
 	first := &liveCase{Case: store.Case{Identity: f.Identity, Set: s.config.Set, Known: f.Known}, made: made}
 	first.isMeasured = k.Written.Case != nil && s.isShared(f.Scenario)
 	res := k.Result
-	first.remark, first.knownBefore = remarkOn(res), k.Before
+	first.remark, first.KnownBefore = remarkOn(res), k.Before
 	if w := k.Written; w.Similar.Runs > 0 || first.isMeasured { // the campaign has done the work of measure
 		if v, _ := w.Result.Primary(); nameOf(v) == f.Identity {
 			first.made, first.similar, res = w.Case, w.Similar, w.Result
@@ -199,7 +198,7 @@ func (s *Shard) isChaotic(scenario string) bool {
 
 // smallCaseOf returns what keepSmaller needs besides the result of the search.
 func (s *Shard) smallCaseOf(k campaign.Kept) *liveCase {
-	small := &liveCase{Case: store.Case{Identity: sim.Printable(k.Identity)}, isMeasured: s.isShared(k.Scenario), knownBefore: k.Before}
+	small := &liveCase{Case: store.Case{Identity: sim.Printable(k.Identity), KnownBefore: k.Before}, isMeasured: s.isShared(k.Scenario)}
 	if remark := remarkOn(k.Result); remark != "" && k.Shrunk.Case.Seed == k.Seed {
 		small.remark = " Before shrinking:" + remark
 	}
@@ -338,9 +337,6 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	if v.Parts.OnCase == "" && c.remark != "" {
 		c.Detail += c.remark
 		c.Brief = append(c.Brief, strings.TrimSpace(c.remark))
-	}
-	if c.knownBefore != "" {
-		c.Brief = append(c.Brief, summary.KnownBefore(c.knownBefore))
 	}
 	c.Origin = origin.OfScenarios(cat, c.Scenario).String()
 	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil
