@@ -94,7 +94,11 @@ func TestGridOfFailingTests(t *testing.T) {
 		if !testlevel.InPart(t, mode.layout+" "+mode.flags) {
 			continue
 		}
-		mode.run(t, cli.ExitPass, "", [2]string{}, "ok    mine", "completed test")
+		count := "completed test"
+		if mode.flags == "-json" { // that has no summary, so the row of a package counts its tests
+			count = "tests run to their end: "
+		}
+		mode.run(t, cli.ExitPass, "", [2]string{}, "ok    mine", count)
 		for _, known := range gridFailures {
 			for slot := range 2 {
 				list := ""
