@@ -151,7 +151,9 @@ func (d definition) isEntry() bool {
 func (d *definition) isReached(used map[string]bool) bool {
 	isOffered := token.IsExported(d.name) && (!d.needsTest || d.isCalled)
 	if d.receiver != "" {
-		return used[d.receiver] && (isOffered || used["."+d.name] || !d.needsArgument && used["."+d.name+noArguments])
+		isCalledBare := !d.needsArgument && used["."+d.name+noArguments]
+		isSelected := used["."+d.name] || isCalledBare
+		return used[d.receiver] && (isOffered || isSelected)
 	}
 	return isOffered || used[d.name] || d.runsAtStart
 }
