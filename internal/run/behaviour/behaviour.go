@@ -13,7 +13,7 @@ import (
 )
 
 // Newest is the version of new cases.
-const Newest = 6
+const Newest = 7
 
 // NewestSearch is the last version that has changed which faults the seeds of real servers get.
 const NewestSearch = 6
