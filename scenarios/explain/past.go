@@ -159,6 +159,8 @@ func tells(e *record.Event) bool {
 	switch e.Kind {
 	case kind.Step, kind.Sent, kind.Delivered, kind.Lost, kind.Link, kind.State, kind.Situation, kind.Violation, kind.Waits, kind.Paused, kind.Inspected, kind.Differed:
 		return false
+	case kind.BlockedWrite, kind.ShortRead: // most are harmless; see shortfalls
+		return false
 	case kind.Log:
 		return e.Text != "" && (e.Int("mark") >= 0 || e.Int("info") > 0) // not the traceback of a panic
 	}

@@ -37,6 +37,7 @@ func (h *history) realNeeds() (all []string) {
 	for _, a := range operations {
 		steps = append(steps, record.Event{Number: a.begin.Number, Text: a.words()})
 	}
+	steps = slices.Concat(steps, h.shortfalls(kind.BlockedWrite), h.shortfalls(kind.ShortRead))
 	slices.SortStableFunc(steps, func(a, b record.Event) int { return cmp.Compare(a.Number, b.Number) })
 	for _, e := range steps {
 		text := sim.Printable(e.Text)
@@ -58,6 +59,19 @@ func (h *history) realNeeds() (all []string) {
 		all = append(all, h.sentences([]record.Event{first}, "timing")...)
 	}
 	return all
+}
+
+// shortfalls returns the last blocked writes or short reads before the violation. A shrunk case has them only if the failure
+// needs a small send buffer or a split write.
+func (h *history) shortfalls(of string) (last []record.Event) {
+	const most = 3
+	for i, e := range slices.Backward(h.before) {
+		if e.Kind == of && h.past[i] && len(last) < most {
+			e.Text = e.Proc + " " + e.Text
+			last = append(last, e)
+		}
+	}
+	return last
 }
 
 // settings returns the lines of settings, without those whose value is the default.

@@ -185,7 +185,7 @@ func (t *recorder) fault(at sim.Time, d sim.Disturbance) {
 	if d.Value.For > 0 {
 		values = append(values, "for", d.Value.For)
 	}
-	if network.Owns(d.Key.Purpose()) {
+	if isOfOnePacket := spec.Fields&sim.FieldB != 0 && !spec.Timed; isOfOnePacket {
 		values = append(values, "message", 1)
 	}
 	text := line

@@ -16,7 +16,7 @@ import (
 const Newest = 7
 
 // NewestSearch is the last version that has changed which faults the seeds of real servers get.
-const NewestSearch = 6
+const NewestSearch = 7
 
 // Each version from 1 on has these values of the older numbers, unless the case names others.
 const (
@@ -88,6 +88,7 @@ type Behaviour struct {
 	Snapshots      bool // seeds have bulk writes and time jumps, and aim at snapshots and at forwarded requests
 	AimsInBursts   bool // in a long history, the faults outlast a slow snapshot, and a single server crashes at its second snapshot
 	AimsAtDiscards bool // without a known library, only a call that discards data ends a snapshot
+	SplitsWrites   bool // some seeds let the parts of a write arrive one after the other
 }
 
 // Of returns the behaviour of a case.
@@ -126,6 +127,7 @@ func Of(k Keys) Behaviour {
 		MapsCache:        k.Version >= 2,
 		CleanLines:       k.Version >= 2,
 		Rereads:          k.Version >= 2,
+		SplitsWrites:     k.Version >= 7,
 		CopiesStrings:    k.Version >= 6,
 		AimsAtDiscards:   k.Version >= 6,
 		ExactSyncs:       k.Version >= 5,

@@ -8,6 +8,10 @@ const (
 	Operated = "operated"
 	// Goroutine: a goroutine or thread begins to stand still. Values: place, position (file:line), for, times (the most passages that are delayed).
 	Goroutine = "goroutine"
+	// BlockedWrite: a small send buffer does not take all of a write. Values: to, asked and moved (bytes).
+	BlockedWrite = "blocked-write"
+	// ShortRead: a read ends within a write, whose rest has not arrived. Values: from, asked and moved (bytes).
+	ShortRead = "short-read"
 )
 
 // Only a run for export --folder has these. They have no text.

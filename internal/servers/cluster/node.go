@@ -124,7 +124,12 @@ func (w *world) addNode(id sim.ProcID) *node {
 		Disk:      n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(nemesis.Moment(op)) },
 		MapsCache: w.switches.MapsCache, Discards: n.seeDiscard, Caller: n.callers(),
 	})
+	sendBuffer := w.switches.SendBuffer
+	if n.isClient() {
+		sendBuffer = 0
+	}
 	n.sockets = sockets.New(sockets.Config{
+		SendBuffer: sendBuffer, QuickAcks: w.switches.SendBuffer > 0, Split: w.nemesis.Split, Shortfalls: n.shortfalls(),
 		Run: &w.stage, Proc: id, Address: clusterfile.AddressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,
 		Revised: w.switches.RevisedSockets, EvenPorts: w.switches.EvenPorts,
 	})

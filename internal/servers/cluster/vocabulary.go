@@ -33,7 +33,7 @@ func checkDisturbance(f *clusterfile.File, v *sim.Vocabulary, d sim.Disturbance,
 	p, s := d.Key.Purpose(), d.Key.Subject()
 	spec, present := v.Spec(p), stage.Present(servers, clients)
 	for i, id := range [...]sim.ProcID{s.A, s.B} {
-		if spec.Fields&[...]sim.Fields{sim.FieldA, sim.FieldB}[i] != 0 && !present.Has(id) && id != workload.Inspector && !(workload.IsBulkClient(id) && network.Owns(p)) && (id != clusterfile.StepMachine || len(f.Steps) == 0) {
+		if spec.Fields&[...]sim.Fields{sim.FieldA, sim.FieldB}[i] != 0 && !present.Has(id) && id != workload.Inspector && !(workload.IsBulkClient(id) && (network.Owns(p) || p == nemesis.PurposeShort)) && (id != clusterfile.StepMachine || len(f.Steps) == 0) {
 			return fmt.Errorf("%s does not exist: there are servers n1..n%d and clients c1..c%d", v.AppendProc(nil, id), servers, clients)
 		}
 	}

@@ -26,6 +26,7 @@ func MixedCase(f *clusterfile.File, seed uint64) *scenarios.Case {
 	d := Of(f, seed, WayOf(f, seed))
 	c := d.caseWith(d.Mixed())
 	c.Overrides = append(c.Overrides, snapshotKeyLines(f)...)
+	c.Overrides = append(c.Overrides, d.sendBufferLines()...)
 	if d.Lone {
 		options, fault := d.LoneFault()
 		c.Options, c.Overrides = options, append(c.Overrides, fault)
@@ -75,7 +76,7 @@ func SetLike(f *clusterfile.File, c, other *scenarios.Case) {
 		switch d.Key.Purpose() {
 		case PurposeSetting:
 			c.Overrides[d.Key.Subject().Kind] = d
-		case purposeEarly, purposeInspections, purposeLaterPOSIX, purposeFrequent:
+		case purposeEarly, purposeInspections, purposeLaterPOSIX, purposeFrequent, PurposeSendBuffer:
 			c.Overrides = append(c.Overrides, d)
 		}
 	}

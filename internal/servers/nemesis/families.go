@@ -59,6 +59,12 @@ const (
 	purposeKeyJump
 )
 
+// These lines make TCP harsh. They belong to no family.
+const (
+	PurposeShort sim.Purpose = 169 + iota
+	PurposeSendBuffer
+)
+
 // Family is a group of faults, which a system survives or not.
 type Family struct {
 	Name    string // in cluster.toml
@@ -161,5 +167,5 @@ func partOf(p sim.Purpose) (family string, part Part) {
 
 // Permits reports whether the system is meant to survive the faults of a purpose.
 func Permits(f *clusterfile.File, p sim.Purpose) bool {
-	return slices.Contains(f.Survives, FamilyOf(p))
+	return p == PurposeShort || slices.Contains(f.Survives, FamilyOf(p))
 }

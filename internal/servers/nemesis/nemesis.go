@@ -37,6 +37,7 @@ type Nemesis struct {
 	formedAt     sim.Time
 	leader       sim.ProcID
 	question     sim.Disturbance // the arguments of plan, for the noise
+	writeBytes   int64           // the argument of Split, for the noise
 	moments      sim.Ordinals
 	returns      []workload.Turn // when servers come back from their faults
 	crashPoints  crashPoints

@@ -60,6 +60,8 @@ func (n *Nemesis) plainNoise(p sim.Purpose) sim.Noise {
 		return own.noise(n)
 	case p == PurposeSchedule:
 		return always(func(words *sim.Words) sim.Value { return sim.Value{N: words.Between(1, math.MaxInt32)} })
+	case p == PurposeShort && c.Faults.Window > 0:
+		return sim.Noise{Chance: n.draw.splitChance(), Draw: n.drawSplit}
 	case p == purposeNewID, p == purposeKernelFiles, p == purposeNewBoot:
 		return always(yes)
 	case p == purposeEarly && c.Faults.Window > 0:

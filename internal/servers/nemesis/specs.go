@@ -18,7 +18,7 @@ import (
 // Specs declares all lines of a case except settings. A case may name a fault that the system is not
 // meant to survive.
 func Specs(operations ...sim.Spec) []sim.Spec {
-	all := slices.Concat(sockets.Specs(), operations, switchSpecs(), []sim.Spec{scheduleSpec()})
+	all := slices.Concat(sockets.Specs(), tcpSpecs(), operations, switchSpecs(), []sim.Spec{scheduleSpec()})
 	for _, own := range ownFaults() {
 		all = append(all, own.spec)
 	}
@@ -60,7 +60,7 @@ const ofLife = sim.FieldA | sim.FieldEpoch
 
 // Check returns an error if a run of so many servers cannot have the value of a line.
 func Check(d sim.Disturbance, servers int) error {
-	return cmp.Or(checkVersion(d), checkSide(d, servers))
+	return cmp.Or(checkVersion(d), checkTCP(d), checkSide(d, servers))
 }
 
 // OnlyForServers reports whether a fault of a purpose cannot name a client. Package faults checks its own.

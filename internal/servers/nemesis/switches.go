@@ -31,6 +31,7 @@ type Switches struct {
 	Inspections bool          // a further client compares the states of the servers
 	LaterPOSIX  bool          // each disk gets the model posix once its server has started
 	Control     bool          // all disks go back at the end of the window, for the self-check
+	SendBuffer  int           // see sockets.Config
 
 	fates                          *sim.Fates
 	kernelFiles, newBoot, frequent *bool // nil until a process needs it
@@ -73,6 +74,7 @@ func (n *Nemesis) ReadSwitches() Switches {
 	s.ByFile = s.Sweep && s.BroadSweep && !s.Runtime1
 	n.crashPoints.byFile = s.ByFile
 	s.Control = s.ask(purposeControl)
+	s.SendBuffer = int(n.ask(keyOf(PurposeSendBuffer)).N)
 
 	// Reports of places are a third of the switches between processes, so a seed without stalls turns them off. They take
 	// virtual time, so its recorded case does that too.

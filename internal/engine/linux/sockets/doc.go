@@ -20,9 +20,12 @@
 // of the machine. A connection keeps 2 MiB to send and 256 KiB that have arrived, unless the program sets
 // other sizes. A lost segment is sent again when a later one arrives, or after at least 200 ms.
 //
+// With Config.SendBuffer, the send buffer begins small, and doubles whenever the peer confirms data of a full one.
+// Config.Split lets the parts of a write arrive one after the other. A read always gets all that has arrived.
+//
 // These things differ from Linux:
 //
-//   - There is no congestion control and no Nagle's algorithm. Buffers do not grow, and count only data.
+//   - There is no congestion control and no Nagle's algorithm. Receive buffers do not grow. All buffers count only data.
 //   - Close never waits, whatever SO_LINGER says.
 //   - With SO_REUSEPORT, the oldest socket gets all connections or datagrams.
 //   - Two sockets that dial each other are both refused.

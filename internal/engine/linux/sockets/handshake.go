@@ -63,6 +63,7 @@ func (t *tcp) begin(first state, dial, answer uint32) {
 	t.state, t.dialled, t.dial, t.answer, t.machine = first, first == stateDialling, dial, answer, s.locate(t.peer.Addr())
 	s.connections[endpoints{t.local, t.peer}] = t
 	s.active = append(s.active, t)
+	t.sizeSendBuffer()
 	t.startTimer(firstTimeout)
 	t.greet()
 }

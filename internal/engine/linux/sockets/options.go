@@ -17,6 +17,7 @@ const (
 	optionReusePort
 	optionKeepAlive
 	optionSendBuffer
+	optionOwnSendBuffer // the program has set its size
 	optionReceiveBuffer
 	optionLinger
 	optionLingerSeconds
@@ -109,13 +110,13 @@ func (r rule) needsRoot(value int32) bool {
 var rules = [...]rule{
 	{level: levelSocket, name: 2, option: optionReuseAddress, flag: true},
 	{level: levelSocket, name: 6, option: optionBroadcast, flag: true},
-	{level: levelSocket, name: 7, option: optionSendBuffer, lowest: 4608, highest: 2 * usualBuffer},
+	{level: levelSocket, name: 7, option: optionSendBuffer, lowest: SmallestSendBuffer, highest: 2 * usualBuffer},
 	{level: levelSocket, name: 8, option: optionReceiveBuffer, lowest: 2304, highest: 2 * usualBuffer},
 	{level: levelSocket, name: 9, option: optionKeepAlive, flag: true},
 	{level: levelSocket, name: 12, option: optionPriority, lowest: math.MinInt32, highest: math.MaxInt32, privileged: "SO_PRIORITY"},
 	{level: levelSocket, name: soLinger, option: optionLinger, flag: true},
 	{level: levelSocket, name: 15, option: optionReusePort, flag: true},
-	{level: levelSocket, name: 32, option: optionSendBuffer, lowest: 4608, highest: math.MaxInt32 - 1, privileged: "SO_SNDBUFFORCE"},
+	{level: levelSocket, name: 32, option: optionSendBuffer, lowest: SmallestSendBuffer, highest: math.MaxInt32 - 1, privileged: "SO_SNDBUFFORCE"},
 	{level: levelSocket, name: 33, option: optionReceiveBuffer, lowest: 2304, highest: math.MaxInt32 - 1, privileged: "SO_RCVBUFFORCE"},
 	{level: levelSocket, name: 36, option: optionMark, lowest: math.MinInt32, highest: math.MaxInt32, privileged: "SO_MARK"},
 	{level: levelTCP, name: 1, option: optionNoDelay, flag: true},
@@ -257,6 +258,7 @@ func (k *Socket) SetOption(level, name int, value []byte) linux.Errno {
 		k.stack.settle()
 	}
 	if r.option == optionSendBuffer {
+		k.options[optionOwnSendBuffer] = 1
 		k.notify()
 	}
 	return 0

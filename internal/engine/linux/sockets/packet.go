@@ -51,6 +51,7 @@ const (
 	flagDialler = 1 << iota // the sender has dialled
 	flagEnd                 // the stream ends after data
 	flagGap                 // the sender has bytes beyond confirmed, as a selective acknowledgement says
+	flagPart                // data ends within a write, for ShortfallListener
 )
 
 const (
@@ -150,6 +151,13 @@ func packetWords(v *sim.Vocabulary, s sim.Subject) string {
 	if int(s.Kind) < len(names) {
 		name = names[s.Kind]
 	}
+	return subjectWords(v, name, s)
+}
+
+// WriteWords names the Subject of a Write, with its ordinal among the writes of its connection.
+func WriteWords(v *sim.Vocabulary, s sim.Subject) string { return subjectWords(v, "write", s) }
+
+func subjectWords(v *sim.Vocabulary, name string, s sim.Subject) string {
 	from, to := v.AppendProc(nil, s.A), v.AppendProc(nil, s.B)
 	text := fmt.Sprintf("%s %d from %s to %s", name, s.Ordinal+1, from, to)
 	switch {

@@ -32,6 +32,14 @@ type Config struct {
 	// Revised adds what older cases must not see: IPv6, drawn ports, control messages, timeouts and SO_PEERCRED.
 	Revised bool
 	Limited linux.LimitationListener
+
+	// SendBuffer is the first size, in bytes, of the send buffer of a connection with another machine. 0 stands for the largest.
+	SendBuffer int
+	// QuickAcks confirms large writes at once, as a peer with a SendBuffer needs it.
+	QuickAcks bool
+	// Split is asked about each Write. It must not split one if isBusy says that an earlier write still waits. It may be nil.
+	Split      func(w Write, isBusy bool) Split
+	Shortfalls ShortfallListener // may be nil
 }
 
 // Stack is the network stack of a machine in one run. It outlives processes. The machine calls Arrive and

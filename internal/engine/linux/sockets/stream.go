@@ -46,15 +46,23 @@ func (t *tcp) underWay() bool { return t.confirmed < t.next }
 // signal sends a segment without data.
 func (t *tcp) signal(kind uint8) { t.transmit(kind, t.next, nil, false) }
 
+// segment returns a packet with only the addresses of the connection.
+func (t *tcp) segment(kind uint8) packet {
+	p := packet{kind: kind, from: t.local, to: t.peer, dial: t.dial, answer: t.answer}
+	if t.dialled {
+		p.flags = flagDialler
+	}
+	return p
+}
+
 // transmit sends a segment, with the newest acknowledgement and window.
 func (t *tcp) transmit(kind uint8, position uint64, data []byte, end bool) {
 	t.told, t.offered, t.ackAt = t.arrived, max(t.offered, t.arrived+t.space()), 0
-	p := packet{
-		kind: kind, from: t.local, to: t.peer, dial: t.dial, answer: t.answer,
-		position: position, confirmed: t.arrived, window: uint32(t.offered - t.arrived), data: data,
-	}
-	if t.dialled {
-		p.flags |= flagDialler
+	p := t.segment(kind)
+	p.position, p.data = position, data
+	p.confirmed, p.window = t.arrived, uint32(t.offered-t.arrived)
+	if len(data) > 0 && t.endsWithinWrite(position+uint64(len(data))) {
+		p.flags |= flagPart
 	}
 	if end {
 		p.flags |= flagEnd
@@ -68,9 +76,12 @@ func (t *tcp) transmit(kind uint8, position uint64, data []byte, end bool) {
 // push sends what was never sent, as far as the peer's window allows.
 func (t *tcp) push() {
 	t.touch()
-	for !t.endSent {
+	for !t.endSent && (t.splitAt == 0 || t.next < t.splitAt) {
 		unsent := t.unconfirmed.bytes()[t.next-t.confirmed:]
 		n := min(len(unsent), largestSegment, int(t.limit-t.next))
+		if t.splitAt != 0 {
+			n = min(n, int(t.splitAt-t.next))
+		}
 		end := t.ending && n == len(unsent)
 		if n == 0 && !end {
 			if len(unsent) > 0 && t.retryAt == 0 { // the timer sends probes
@@ -113,6 +124,9 @@ func (t *tcp) confirm(p *packet) {
 	t.limit = max(t.limit, p.confirmed+uint64(p.window))
 	if p.confirmed > t.confirmed {
 		full := t.room() == 0
+		if full {
+			t.growSendBuffer()
+		}
 		t.unconfirmed.drop(min(int(p.confirmed-t.confirmed), t.unconfirmed.size()))
 		t.confirmed, t.retryAt, t.retries = p.confirmed, 0, 0
 		if t.timed != 0 && t.confirmed >= t.timed {
@@ -167,7 +181,7 @@ func (t *tcp) take(p *packet) {
 	// A delayed acknowledgement saves an event only if data or more acknowledgements join it.
 	now := t.stack.now()
 	joined := t.answers || before > 0 && now < t.dataAt.Add(ackDelay)
-	much := t.arrived-t.told >= uint64(t.number(optionReceiveBuffer)/4)
+	much := t.arrived-t.told >= t.ackThreshold()
 	if t.dataAt = now; !joined || much || gap || t.ended || t.stack.is(t.machine) {
 		t.signal(packetAck)
 	} else if t.ackAt == 0 {
@@ -183,7 +197,7 @@ func (t *tcp) deliver(p *packet) {
 		return
 	}
 	t.received.push(p.data[known:])
-	t.arrived = p.position + uint64(len(p.data))
+	t.arrived, t.hasPart = p.position+uint64(len(p.data)), p.flags&flagPart != 0
 	if p.flags&flagEnd != 0 {
 		t.arrived++
 		t.ended, t.endedFirst, t.shutRead = true, t.ending, true

@@ -27,6 +27,7 @@ type connection struct {
 	sender
 	receiver
 	timers
+	harshness
 }
 
 // state is the state of a connection. stateOpen stands for all states of RFC 9293 from ESTABLISHED to LAST-ACK.
@@ -174,9 +175,12 @@ func (t *tcp) send(p []byte, _ Address) (int, linux.Errno) {
 	case len(p) == 0:
 		return 0, 0
 	case t.room() == 0:
+		t.noteWrite(len(p), 0)
 		return 0, linux.EAGAIN
 	}
 	n := min(len(p), t.room())
+	t.noteWrite(len(p), n)
+	t.split(n)
 	t.unconfirmed.push(p[:n])
 	if t.arrived > 0 && t.stack.now() < t.dataAt.Add(ackDelay) {
 		t.answers = true
@@ -191,7 +195,9 @@ func (t *tcp) receive(p []byte, peek bool) (n int, _ Address, _ bool, err linux.
 	case t.listening:
 		err = linux.ENOTCONN
 	case t.received.size() > 0:
-		if n = t.received.read(p, peek); t.state == stateOpen {
+		n = t.received.read(p, peek)
+		t.noteRead(len(p), n)
+		if t.state == stateOpen {
 			t.reopen()
 			t.stack.settle()
 		}

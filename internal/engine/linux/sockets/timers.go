@@ -86,6 +86,9 @@ func (t *tcp) due() sim.Time {
 	if t.retryAt != 0 {
 		due = min(due, t.retryAt)
 	}
+	if t.splitAt != 0 {
+		due = min(due, t.restAt)
+	}
 	if t.ackAt != 0 {
 		due = min(due, t.ackAt)
 	}
@@ -125,6 +128,9 @@ func (t *tcp) wake(now sim.Time) {
 	switch {
 	case t.giveUpAt() <= now:
 		t.finish(linux.ETIMEDOUT)
+	case t.splitAt != 0 && t.restAt <= now:
+		t.splitAt = 0
+		t.push()
 	case t.retryAt != 0 && t.retryAt <= now:
 		t.retry(now)
 	case t.keepAliveAt() <= now:

@@ -48,10 +48,7 @@ func (s *Stack) waits(stackOf func(sim.ProcID) *Stack) (waits []wait) {
 
 // hangs says why a connection does not get on, or returns "". peer has its other end.
 func (t *tcp) hangs(peer *Stack) string {
-	other, port := peer.connections[endpoints{t.peer, t.local}], t.local.Port()
-	if t.dialled {
-		port = t.peer.Port()
-	}
+	other, port := peer.connections[endpoints{t.peer, t.local}], t.dialledPort()
 	switch {
 	case t.state == stateDialling:
 		if t.retries > 0 {

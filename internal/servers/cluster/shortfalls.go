@@ -1,0 +1,34 @@
+package cluster
+
+// This file puts blocked writes and short reads into the record of a run.
+
+import (
+	"fmt"
+
+	"raftsim/internal/engine/linux/sockets"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
+	"raftsim/scenarios/stage"
+)
+
+// shortfalls returns the sockets.Config.Shortfalls of a machine.
+func (n *node) shortfalls() sockets.ShortfallListener {
+	if w := n.world; w.stage.Events == nil && w.config.Narrator == nil {
+		return nil
+	}
+	return n
+}
+
+// BlockedWrite implements sockets.ShortfallListener.
+func (n *node) BlockedWrite(s sockets.Shortfall) {
+	text := fmt.Sprintf("has a blocked write to %s (port %d): the send buffer of %d bytes is full, and takes %d of %s",
+		stage.NameOf(s.Peer), s.Port, s.FullBufferHas, s.Moved, sentences.Counted(s.Asked, "byte"))
+	n.world.note(n.Proc, kind.BlockedWrite, text, "to", s.Peer, "asked", s.Asked, "moved", s.Moved)
+}
+
+// ShortRead implements sockets.ShortfallListener.
+func (n *node) ShortRead(s sockets.Shortfall) {
+	text := fmt.Sprintf("has a short read from %s (port %d): it asks for %s and gets %d, because the rest of that write has not arrived",
+		stage.NameOf(s.Peer), s.Port, sentences.Counted(s.Asked, "byte"), s.Moved)
+	n.world.note(n.Proc, kind.ShortRead, text, "from", s.Peer, "asked", s.Asked, "moved", s.Moved)
+}
