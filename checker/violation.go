@@ -104,6 +104,10 @@ type Violation struct {
 	Older string `json:",omitempty"`
 	// MissingSync is the cause, if an experiment with real servers has found one.
 	MissingSync MissingSync `json:",omitzero"`
+	// Callers has a line for each stack that led to the call of a missing sync, or to the locks that stop a cluster:
+	// "main.store < main.put". OtherCallers has the similar stacks that the program also has.
+	Callers      string `json:",omitempty"`
+	OtherCallers string `json:"-"`
 	// Harm says what a violation of real servers shows.
 	Harm Harm `json:",omitzero"`
 	// Parts has the pieces of Detail that tools need alone.
@@ -159,6 +163,10 @@ type MissingSync struct {
 	Node     uint64 `json:"node,omitempty"`     // the server that has lost power
 	At       int64  `json:"at_ns,omitempty"`    // the time of that, in virtual nanoseconds
 	Trials   int    `json:"trials,omitempty"`   // the further runs until it was known
+	Symptom  string `json:"symptom,omitempty"`  // the kind of harm, as a known entry lists it
+	// IsRecovery says that no sync can help, because the violation also shows if the server is killed just before the call.
+	// Identity and Needs are then "".
+	IsRecovery bool `json:"recovery,omitempty"`
 	// IsUnchecked says that the trial in which all such calls were durable has no verdict.
 	IsUnchecked bool `json:"unchecked,omitempty"`
 	// InTrial says that the violation is from a trial in which other calls were durable. It need not have a cause.
@@ -170,6 +178,8 @@ type Harm struct {
 	LostWrite    bool `json:",omitempty"` // an acknowledged write is gone for good
 	OldRead      bool `json:",omitempty"` // a weaker promise for reads would permit the run
 	Deadlock     bool `json:",omitempty"` // goroutines wait for each other, or for a lock that is never released
+	MissesWrite  bool `json:",omitempty"` // a response fits a state without some acknowledged write
+	WrongValue   bool `json:",omitempty"` // a response has a value that no lost write explains
 	WrongCas     bool `json:",omitempty"` // a cas has succeeded or was refused wrongly
 	AfterRestart bool `json:",omitempty"` // a server has restarted or got an empty disk in between, so it may be back at an older state
 }

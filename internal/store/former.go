@@ -149,5 +149,5 @@ func (m *memory) noteEarlier(c *contents) {
 
 // isNamedBy reports whether an entry has the identity of the finding, or one that covers no other bug than it used to.
 func (t *track) isNamedBy(e *Entry) bool {
-	return e.Finding == t.Identity || slices.Contains(t.Earlier, e.Finding)
+	return e.Means(t.Identity) || slices.Contains(t.Earlier, e.Finding)
 }

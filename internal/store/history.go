@@ -1,6 +1,10 @@
 package store
 
-import "time"
+import (
+	"time"
+
+	"raftsim/internal/check/names"
+)
 
 // History is what a store knows, up to its last night.
 type History struct {
@@ -132,8 +136,10 @@ type Finding struct {
 	Further []FurtherCase
 	Replays []Replay // of its cases in the last night, and of other cases that showed it
 
-	Callers string // of a missing sync, in all nights
-	Cause   string // see Tally.Causes
+	Callers string       // the checksums of a missing sync, in all nights
+	Limits  names.Limits // that cover its last night, and its entries
+	News    string       // what that night has shown beyond an entry for it, or ""
+	Cause   string       // see Tally.Causes
 
 	Earlier []string // its symptoms, and its names in earlier releases
 

@@ -2,7 +2,12 @@ package store
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
 	"time"
+
+	"raftsim/internal/check/names"
 )
 
 // Plan says which runs the shards of a campaign make. All shards must have equal plans.
@@ -79,8 +84,11 @@ type Entry struct {
 	Finding  string   `json:"finding,omitempty"` // an identity; "" for a broad entry
 	Exact    bool     `json:"exact,omitempty"`
 	Version  int      `json:"version,omitempty"`
-	Rate     Fraction `json:"rate,omitzero"` // that the user has accepted
-	Callers  string   `json:"callers,omitempty"`
+	Rate     Fraction `json:"rate,omitzero"`      // that the user has accepted
+	Callers  string   `json:"callers,omitempty"`  // checksums
+	Symptoms string   `json:"symptoms,omitempty"` // a line for each
+	Stacks   string   `json:"stacks,omitempty"`   // the same
+	Renamed  string   `json:"renamed,omitempty"`  // what differs from the entry in the file: "main.put is now main.save"
 	Scenario string   `json:"scenario,omitempty"`
 	Detail   string   `json:"detail,omitempty"`
 	With     string   `json:"with,omitempty"`
@@ -90,8 +98,38 @@ type Entry struct {
 
 // key returns the part of e that says what it matches. It stays the same when lines move.
 func (e Entry) key() Entry {
-	e.Place, e.Reason, e.Expires, e.Rate = "", "", "", Fraction{}
+	e.Place, e.Reason, e.Expires, e.Rate, e.Renamed = "", "", "", Fraction{}, ""
 	return e
+}
+
+// Named returns the part of the entry that names findings.
+func (e Entry) Named() names.Entry {
+	limits := names.Limits{Symptoms: names.Lines(e.Symptoms), Callers: names.Lines(e.Stacks)}
+	return names.Entry{Rule: e.Rule, Finding: e.Finding, Exact: e.Exact, Version: e.Version, Limits: limits, Checksums: e.Callers}
+}
+
+// Means reports whether the entry is about only one finding, and that has an identity. An edit can change the name of a finding
+// with callers. The entry must have covered the finding.
+func (e Entry) Means(identity string) bool { return e.Finding == identity || e.Stacks != "" }
+
+// RenameNote says that an entry has followed a renamed function.
+func (e Entry) RenameNote() string {
+	return fmt.Sprintf("%s has old names: %s. A stored case shows the same finding, so the entry still applies. Replace it by this one:", e.Place, e.Renamed)
+}
+
+// Lines returns the entry as a file has it.
+func (e Entry) Lines() []string {
+	lines := names.EntryLines(e.Finding, e.Named().Limits)
+	lines[slices.Index(lines, names.EmptyReason)] = "reason = " + strconv.Quote(e.Reason)
+	for _, pair := range [...][2]string{{"scenario", e.Scenario}, {"detail", e.Detail}, {"with", e.With}, {"expires", e.Expires}} {
+		if pair[1] != "" {
+			lines = append(lines, pair[0]+" = "+strconv.Quote(pair[1]))
+		}
+	}
+	if e.Rate.Num > 0 {
+		lines = append(lines, fmt.Sprintf(`rate = "%d/%d"`, e.Rate.Num, e.Rate.Den))
+	}
+	return lines
 }
 
 // Word describes a counter or an exemption for people.

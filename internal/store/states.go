@@ -254,9 +254,10 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	clear(t.since)
 	t.clean, t.proving, t.Lacking, t.Changed = map[batch]uint64{}, map[batch]uint64{}, nil, nil
 	for _, p := range c.plans {
-		t.Callers = names.JoinCallers(t.Callers, p.Tally.Callers[t.Identity])
+		t.Callers = names.JoinChecksums(t.Callers, p.Tally.Callers[t.Identity])
 		t.Cause = cmp.Or(p.Tally.Causes[t.Identity], t.Cause)
 	}
+	t.noteLimits(c)
 	t.noteChecks(c, sights)
 	t.noteScopes(sights)
 	t.noteWork(sights)
@@ -282,6 +283,24 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	broad := t.Entry != nil && (t.Entry.Finding == "" || t.hadFormer && !t.isNamedBy(t.Entry))
 	isNews := t.State == New && !t.wasOpen
 	t.Counts = t.Entry == nil || t.State == BackAgain || isNews && broad
+}
+
+// noteLimits compares what a night has shown of the finding with the entries that name it.
+func (t *track) noteLimits(c *contents) {
+	var seen, listed names.Limits
+	place := ""
+	for _, p := range c.plans {
+		seen = seen.With(p.Tally.Limits[t.Identity])
+		for _, e := range p.Known {
+			if e.Finding == t.Identity {
+				listed, place = listed.With(e.Named().Limits), e.Place
+			}
+		}
+	}
+	t.Limits, t.News = listed.With(seen), ""
+	if news := listed.News(seen); news != "" {
+		t.News = place + " does not cover " + news
+	}
 }
 
 func (p *PlanResult) addRuns(to map[place]uint64) {

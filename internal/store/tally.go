@@ -19,17 +19,18 @@ type Tally struct {
 	Digest    uint64     `json:"digest"`
 	Sightings []Sighting `json:"-"`
 	// The rest is by name, over all scenarios.
-	Counters map[string]uint64   `json:"-"`                 // sums; a situation that was not reached has 0
-	Peaks    map[string]uint64   `json:"peaks,omitempty"`   // counters that are a maximum
-	Asked    map[string]uint64   `json:"-"`                 // by counter of a fault: how often it could have struck
-	Exempt   map[string]uint64   `json:"exempt,omitempty"`  // by exemption: runs that used it
-	Also     map[string]uint64   `json:"also,omitempty"`    // by identity: failing runs that had it, and count for another finding
-	Former   map[string]string   `json:"former,omitempty"`  // by identity: its name in version 0 of the names
-	Formers  map[string][]string `json:"formers,omitempty"` // by identity: all such names, sorted, if it has had several
-	Earlier  map[string][]string `json:"earlier,omitempty"` // by identity: its names in version 1, sorted
-	Before   map[string][]string `json:"before,omitempty"`  // by identity: those of its last release, sorted
-	Callers  map[string]string   `json:"callers,omitempty"` // by identity: those of a missing sync
-	Causes   map[string]string   `json:"causes,omitempty"`  // by identity: names.BriefCause of one run
+	Counters map[string]uint64       `json:"-"`                 // sums; a situation that was not reached has 0
+	Peaks    map[string]uint64       `json:"peaks,omitempty"`   // counters that are a maximum
+	Asked    map[string]uint64       `json:"-"`                 // by counter of a fault: how often it could have struck
+	Exempt   map[string]uint64       `json:"exempt,omitempty"`  // by exemption: runs that used it
+	Also     map[string]uint64       `json:"also,omitempty"`    // by identity: failing runs that had it, and count for another finding
+	Former   map[string]string       `json:"former,omitempty"`  // by identity: its name in version 0 of the names
+	Formers  map[string][]string     `json:"formers,omitempty"` // by identity: all such names, sorted, if it has had several
+	Earlier  map[string][]string     `json:"earlier,omitempty"` // by identity: its names in version 1, sorted
+	Before   map[string][]string     `json:"before,omitempty"`  // by identity: those of its last release, sorted
+	Callers  map[string]string       `json:"callers,omitempty"` // by identity: the checksums of a missing sync
+	Limits   map[string]names.Limits `json:"limits,omitempty"`  // by identity: what its runs have shown
+	Causes   map[string]string       `json:"causes,omitempty"`  // by identity: names.BriefCause of one run
 	// Refusals has the failures of Go tests that came in each seed after a refusal of the simulator: by identity, the refusal.
 	Refusals map[string]string `json:"refusals,omitempty"`
 	Naming   int               `json:"naming,omitempty"` // the NewestNaming of the program that has made the runs
@@ -111,7 +112,8 @@ func (t *Tally) Add(other *Tally) {
 	combine(&t.Before, other.Before, sortedUnion)
 	combine(&t.Causes, other.Causes, func(a, b string) string { return max(a, b) })
 	combine(&t.Refusals, other.Refusals, func(a, b string) string { return max(a, b) })
-	combine(&t.Callers, other.Callers, func(a, b string) string { return names.JoinCallers(a, b) })
+	combine(&t.Callers, other.Callers, func(a, b string) string { return names.JoinChecksums(a, b) })
+	combine(&t.Limits, other.Limits, names.Limits.With)
 	combine(&t.Formers, other.Formers, sortedUnion)
 	combine(&t.Former, other.Former, func(a, b string) string { return max(a, b) })
 	combine(&t.Peaks, other.Peaks, func(a, b uint64) uint64 { return max(a, b) })

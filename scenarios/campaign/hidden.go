@@ -83,7 +83,7 @@ func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hi
 			continue
 		}
 		covers := func(u KnownUse) bool { return !u.Expired && u.covers(scenario, v, res.Known) }
-		at := slices.IndexFunc(uses, func(u KnownUse) bool { return u.named().Names(v) && covers(u) })
+		at := slices.IndexFunc(uses, func(u KnownUse) bool { return u.Named().Names(v) && covers(u) })
 		if at < 0 {
 			at = slices.IndexFunc(uses, func(u KnownUse) bool { return u.Finding != "" && covers(u) })
 		}
@@ -100,4 +100,4 @@ func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hi
 
 // KnownLines returns the entry of a file of known violations that names a finding. The user has to
 // complete its reason.
-func KnownLines(identity string) []string { return names.EntryLines(identity) }
+func KnownLines(identity string) []string { return names.EntryLines(identity, names.Limits{}) }

@@ -38,7 +38,7 @@ import (
 // an entry can name one finding by its identity:
 //
 //	finding = "LIN/not-linearizable: put answered too much"
-//	version = 2                # of that name, as the campaign prints it
+//	version = 3                # of that name, as the campaign prints it
 //	rate = "4/60"              # optional: a store accepts the finding in so many runs
 //
 // It covers no other finding. Without a version, it also covers the findings that had its name in an earlier release.
@@ -64,7 +64,9 @@ type KnownEntry struct {
 	Exact   bool      // Finding does not cover the findings that had this identity in the first releases
 	Version int       // of the name in Finding, which then covers no other finding; 0 for an entry of an earlier release
 	Rate    sim.Ratio // of runs in which a store accepts the finding; zero: as many as with earlier builds
-	Callers string    // of a missing sync, sorted; "": any
+	Callers string    // the checksums of an entry of commit 6242ed6b for a missing sync, sorted; "": any
+	// Symptoms has a line for each kind of harm of a missing sync, and Stacks one for each text of the key callers. "": any.
+	Symptoms, Stacks string
 }
 
 // KnownUse counts how often an entry matched in a campaign.
@@ -289,13 +291,22 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 		case "version":
 			version, _ := value.(int64)
 			if version < names.FirstInEntries || version > names.Version {
-				return e, key, fmt.Errorf("version = %#v: must be %d without quotes, as the campaign prints it; a higher one needs a newer simrun", value, names.Version)
+				return e, key, fmt.Errorf("version = %#v: must be %d to %d without quotes, as the campaign prints it; a higher one needs a newer simrun", value, names.FirstInEntries, names.Version)
 			}
 			e.Version = int(version)
 		case "callers":
-			e.Callers = names.JoinCallers(strings.ReplaceAll(text, ",", " "))
-			if e.Callers == "" || strings.Trim(e.Callers, " 0123456789abcdef") != "" {
-				return e, key, errors.New(`callers: must be one text with the checksums that the campaign prints, like "5c1f0e 77b0c1"`)
+			if strings.Trim(text, " ,0123456789abcdef") == "" {
+				e.Callers = names.JoinChecksums(strings.ReplaceAll(text, ",", " "))
+			}
+			if e.Callers == "" {
+				e.Stacks = linesOfList(value)
+			}
+			if e.Callers == "" && e.Stacks == "" {
+				return e, key, errors.New(`callers: must be a list of stacks as the campaign prints it, like ["main.store < main.put"]`)
+			}
+		case "symptoms":
+			if e.Symptoms = linesOfList(value); e.Symptoms == "" {
+				return e, key, errors.New(`symptoms: must be a list as the campaign prints it, like ["a lost write"]`)
 			}
 		case "rate":
 			hits, runs, _ := strings.Cut(strings.ReplaceAll(text, " ", ""), "/")
@@ -315,7 +326,7 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 			}
 			e.Expires = time.Date(day.Year(), day.Month(), day.Day()+1, 0, 0, 0, 0, time.UTC)
 		default:
-			return e, key, fmt.Errorf("unknown key %q%s: an entry has finding or rule, reason, and maybe version, callers, rate, exact, scenario, detail, with and expires", key, didYouMean(name))
+			return e, key, fmt.Errorf("unknown key %q%s: an entry has finding or rule, reason, and maybe version, symptoms, callers, rate, exact, scenario, detail, with and expires", key, didYouMean(name))
 		}
 	}
 	if e.Finding != "" {
@@ -332,7 +343,13 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 		return e, written["exact"], errors.New("exact needs the key finding in place of rule")
 	}
 	if e.Callers != "" && !names.IsMissingSync(e.Finding) {
-		return e, written["callers"], errors.New("callers is only for a finding of " + names.RuleMissingSync)
+		return e, written["callers"], errors.New("checksums of callers are only for a finding of " + names.RuleMissingSync)
+	}
+	if e.Symptoms != "" && !names.IsMissingSync(e.Finding) {
+		return e, written["symptoms"], errors.New("symptoms is only for a finding of " + names.RuleMissingSync)
+	}
+	if e.Stacks != "" && (!names.HasCallers(e.Finding) || !e.Named().IsNarrow()) {
+		return e, written["callers"], errors.New("callers is only for a missing sync or for locks, with the keys finding and version")
 	}
 	if e.Version > 0 && e.Finding == "" {
 		return e, written["version"], errors.New("version needs the key finding in place of rule")
@@ -361,6 +378,20 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 		}
 	}
 	return e, "", nil
+}
+
+// linesOfList returns a sorted line for each text of a list. It returns "" unless the value is a list of texts that are not empty.
+func linesOfList(value any) string {
+	list, _ := value.([]any)
+	var lines []string
+	for _, element := range list {
+		text, _ := element.(string)
+		lines = append(lines, names.Listed(text))
+	}
+	if slices.Contains(lines, "") {
+		return ""
+	}
+	return strings.Join(names.Union(lines), "\n")
 }
 
 // adviceIfEmpty says how to mend a key without text.
@@ -397,7 +428,7 @@ func (e *KnownEntry) nameFinding(cat *scenarios.Catalogue) error {
 
 // didYouMean suggests the key that was probably meant by a misspelt one.
 func didYouMean(key string) string {
-	if near := sim.Nearest(key, []string{"rule", "scenario", "reason", "expires", "detail", "with", "finding", "exact", "version", "rate", "callers"}); near != "" {
+	if near := sim.Nearest(key, []string{"rule", "scenario", "reason", "expires", "detail", "with", "finding", "exact", "version", "rate", "callers", "symptoms"}); near != "" {
 		return fmt.Sprintf(" (did you mean %q?)", near)
 	}
 	return ""
@@ -430,11 +461,21 @@ func (e *KnownEntry) Matches(scenario string, v checker.Violation) bool {
 	if e.Scenario != "" && e.Scenario != scenario || !strings.Contains(v.Detail, e.Detail) {
 		return false
 	}
-	return e.named().Covers(v)
+	return e.Named().Covers(v)
 }
 
-func (e *KnownEntry) named() names.Entry {
-	return names.Entry{Rule: e.Rule, Finding: e.Finding, Exact: e.Exact, Version: e.Version, Callers: e.Callers}
+// Named returns the part of the entry that names findings. It is for the other packages of raftsim.
+func (e *KnownEntry) Named() names.Entry {
+	limits := names.Limits{Symptoms: names.Lines(e.Symptoms), Callers: names.Lines(e.Stacks)}
+	return names.Entry{Rule: e.Rule, Finding: e.Finding, Exact: e.Exact, Version: e.Version, Limits: limits, Checksums: e.Callers}
+}
+
+// Rename gives new names to the entry at a position of Entries, and returns it. It is for the other packages of raftsim.
+func (k *Known) Rename(at int, to names.Entry) KnownEntry {
+	e := &k.entries[at]
+	e.Finding, e.Version = to.Finding, to.Version
+	e.Symptoms, e.Stacks = strings.Join(to.Symptoms, "\n"), strings.Join(to.Callers, "\n")
+	return *e
 }
 
 // follows reports whether one of these known violations allows the entry to apply. See With.
@@ -491,7 +532,7 @@ func (k *Known) weighTrials(scenario string, res *scenarios.Result, now time.Tim
 	needsTrials := false
 	for _, v := range res.Known {
 		hasOlderEntry := slices.ContainsFunc(k.entries, func(e KnownEntry) bool {
-			return !e.named().IsNarrow() && e.Rule != names.RuleMissingSync && e.holds(now) && e.covers(scenario, v, res.Known)
+			return !e.Named().IsNarrow() && e.Rule != names.RuleMissingSync && e.holds(now) && e.covers(scenario, v, res.Known)
 		})
 		needsTrials = needsTrials || !hasOlderEntry && !v.MissingSync.InTrial
 		if v.MissingSync.IsUnchecked && !hasOlderEntry {

@@ -123,7 +123,7 @@ func (s *shrinker) withCause(cat *scenarios.Catalogue, k Kept, found []*shrink.R
 	}
 	sameCause := names.Entry{Finding: k.Identity}
 	if v, _ := k.Result.Primary(); k.stored == nil { // a stored case can be from another run
-		sameCause.Callers = v.MissingSync.Callers
+		sameCause.Checksums = v.MissingSync.Callers
 	}
 	for tries := 0; tries < mostTries && len(found) > 0; tries++ {
 		last := found[len(found)-1]

@@ -17,13 +17,21 @@ func isBroad(u campaign.KnownUse, hidden []campaign.Finding) bool {
 	if u.Finding == "" && len(hidden) == 1 && strings.HasPrefix(u.Rule, "CRASH/assertion-") {
 		return false
 	}
-	return slices.ContainsFunc(hidden, func(f campaign.Finding) bool { return sim.Printable(f.Identity) != cmp.Or(u.Finding, u.Rule) })
+	return hidesOthers(u, hidden) || len(hidden) > 0 && u.Named().LacksLimits()
+}
+
+// hidesOthers is false for an entry with callers, whose finding can have another name after an edit.
+func hidesOthers(u campaign.KnownUse, hidden []campaign.Finding) bool {
+	return u.Stacks == "" && slices.ContainsFunc(hidden, func(f campaign.Finding) bool { return sim.Printable(f.Identity) != cmp.Or(u.Finding, u.Rule) })
 }
 
 // hiddenNotes lists the findings that a broad entry hides.
 func hiddenNotes(u campaign.KnownUse, hidden []campaign.Finding) []string {
 	if !isBroad(u, hidden) {
 		return nil
+	}
+	if !hidesOthers(u, hidden) {
+		return []string{u.Place + " is broad: it lacks the key symptoms or callers, so it also hides other bugs with that name"}
 	}
 	why := "it hides " + counted(uint64(len(hidden)), "finding")
 	if u.Finding != "" {
@@ -40,7 +48,7 @@ func exactEntries(s *campaign.Summary, entry int) (all []string) {
 		return nil
 	}
 	for _, f := range hidden {
-		all = append(all, strings.Join(names.EntryLines(f.Identity, callersOf(s, f.Identity)...), "\n"))
+		all = append(all, strings.Join(names.EntryLines(f.Identity, limitsOf(s, f.Identity)), "\n"))
 	}
 	return all
 }
@@ -70,7 +78,7 @@ func writeExactEntries(w io.Writer, s *campaign.Summary) {
 
 // writeOlderName says which other findings a broad entry with the key finding covers.
 func writeOlderName(w io.Writer, u campaign.KnownUse, hidden []campaign.Finding) {
-	if u.Finding == "" {
+	if u.Finding == "" || !hidesOthers(u, hidden) {
 		return
 	}
 	var others []string
@@ -84,14 +92,21 @@ func writeOlderName(w io.Writer, u campaign.KnownUse, hidden []campaign.Finding)
 	wrap(w, "", "  ", line[0]+".")
 }
 
-// callersOf returns those of a missing sync, in the runs and in the entries for it.
-func callersOf(s *campaign.Summary, identity string) (all []string) {
+// seenOf returns what the runs of a campaign have shown of a finding.
+func seenOf(s *campaign.Summary, identity string) (seen names.Limits) {
 	for i := range s.Totals {
-		all = append(all, s.Totals[i].Evidence.CallersOf(identity)...)
+		counts := &s.Totals[i].Evidence
+		seen = seen.With(names.Limits{Symptoms: counts.Symptoms.About(identity), Callers: counts.Callers.About(identity)})
 	}
+	return seen
+}
+
+// limitsOf returns the limits that cover the runs of a finding, and the entries for it.
+func limitsOf(s *campaign.Summary, identity string) names.Limits {
+	all := seenOf(s, identity)
 	for _, u := range s.Known {
 		if u.Finding == identity {
-			all = append(all, u.Callers)
+			all = all.With(u.Named().Limits)
 		}
 	}
 	return all

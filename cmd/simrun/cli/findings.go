@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -218,26 +217,6 @@ func alsoWords(also []CountedFinding, isBrief bool) string {
 		parts = append(parts, fmt.Sprintf("%s (%d, first seed %s)", sim.Printable(f.Identity), f.Runs, f.Seed))
 	}
 	return "also in these runs: " + strings.Join(parts, "; ")
-}
-
-// writeKnownLines prints the entries that make findings known.
-func writeKnownLines(w io.Writer, s *campaign.Summary, night *storedCampaign, said *testMessages) {
-	findings := slices.Concat(s.Findings, night.onlyStored(s))
-	if len(findings) > 0 {
-		fmt.Fprintln(w, "To list a finding as known, add its lines to the file of --known:")
-	}
-	for _, f := range findings {
-		callers := callersOf(s, f.Identity)
-		if night != nil {
-			callers = append(callers, night.Callers(f.Identity))
-		}
-		for _, u := range s.Known {
-			if u.Finding == f.Identity && u.Callers != "" && names.JoinCallers(callers...) != u.Callers {
-				wrap(w, "  # ", "  # ", "Replace "+u.Place+" by this one: the call has a new caller.")
-			}
-		}
-		fmt.Fprintf(w, "  %s\n", strings.Join(said.knownLines(f.Identity, callers...), "\n  "))
-	}
 }
 
 // words says how often the violation occurred in the scenario, and where first.

@@ -68,8 +68,8 @@ func addMessages(all map[string]*messages, violations []checker.Violation) map[s
 }
 
 // knownLines is names.EntryLines. If all runs of a finding have had the same messages, each gets an entry with a detail.
-func (t *testMessages) knownLines(identity string, callers ...string) (lines []string) {
-	plain, m := names.EntryLines(identity, callers...), t.counting[identity]
+func (t *testMessages) knownLines(identity string, limits names.Limits) (lines []string) {
+	plain, m := names.EntryLines(identity, limits), t.counting[identity]
 	if m == nil || len(m.texts) > mostDetails {
 		return plain
 	}

@@ -87,7 +87,9 @@ func (a *app) openNight(ctx context.Context, f *campaignFlags, pages *pager, sho
 	if !a.json() {
 		f.config.KeepRuns = 0 // they would be half of each checkpoint
 	}
+	opened := a.busy(firstSilence, "opening the store, and comparing its cases with the known entries")
 	shard, err := night.Open(ctx, &f.config, o)
+	opened()
 	if err != nil {
 		return nil, storeFailure(err)
 	}

@@ -58,7 +58,7 @@ func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 	}
 	writeNotes(&notes, "", slices.Concat(findingNotes("no seed file, because there are too many messages:", unlisted(s)), timingNotes(s), ofEntries))
 	if f.known != "" {
-		writeKnownLines(&notes, s, f.night, &a.messages)
+		a.writeKnownLines(&notes, s, f.night)
 		writeExactEntries(&notes, s)
 	}
 	if a.quiet {

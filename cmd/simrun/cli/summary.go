@@ -39,7 +39,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	}
 	w := bufio.NewWriter(a.out)
 	if f.known != "" {
-		writeKnownLines(w, s, f.night, &a.messages)
+		a.writeKnownLines(w, s, f.night)
 		writeExactEntries(w, s)
 	}
 	sum := a.summaryOf(s, f)

@@ -125,8 +125,9 @@ type Counts struct {
 	// Unpassed has the skips that name a variable which the caller has set and not passed: the name as in Passed, a space and
 	// the variable.
 	Unpassed ByName `json:"unpassed,omitempty"`
-	// Callers has a missing sync, a line end and one of its callers. A store has them in its tally.
-	Callers ByName `json:"-"`
+	// Symptoms and Callers have the names.Limits of the findings; see ByName.About. A store has them in its tally.
+	Symptoms ByName `json:"-"`
+	Callers  ByName `json:"-"`
 	// AfterRefusal counts the runs with each RefusedTest. Stores do not need it.
 	AfterRefusal ByName `json:"-"`
 	// NotBegun counts the runs with each [EarlyExit]. A sum has only the first MostSkipped.
@@ -246,6 +247,7 @@ func (c *Counts) Add(other *Counts) {
 	c.WholeSuites += other.WholeSuites
 	c.Unpassed.merge(other.Unpassed)
 	c.Unpassed = c.Unpassed[:min(len(c.Unpassed), mostTests)]
+	c.Symptoms.merge(other.Symptoms)
 	c.Callers.merge(other.Callers)
 	c.AfterRefusal.merge(other.AfterRefusal)
 	c.AfterRefusal = c.AfterRefusal[:min(len(c.AfterRefusal), mostTests)]

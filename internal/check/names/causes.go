@@ -31,6 +31,15 @@ func HasCause(name string) bool {
 	return IsMissingSync(name) && strings.Contains(mark, " in ") || strings.HasPrefix(mark, deadlock)
 }
 
+// IsOfLocks reports whether a name is that of locks which stop a cluster.
+func IsOfLocks(name string) bool {
+	_, mark := checker.SplitIdentity(name)
+	return slices.ContainsFunc([]string{deadlock, heldLock, leakedLock}, func(start string) bool { return strings.HasPrefix(mark, start) })
+}
+
+// HasCallers reports whether the entry for a finding can have the key callers.
+func HasCallers(name string) bool { return IsMissingSync(name) || IsOfLocks(name) }
+
 // LockSite is a function that has taken a lock or that waits, with its caller or "". A helper can lock for many callers.
 type LockSite struct{ Function, Caller string }
 
@@ -69,7 +78,7 @@ func AfterLocks(v checker.Violation) string {
 
 // CauseOrLocks is Cause, or else the sentence about the locks of a standstill.
 func CauseOrLocks(v checker.Violation) string {
-	if v.MissingSync.Identity != "" || v.Parts.Locks == "" {
+	if v.MissingSync.Call != "" || v.Parts.Locks == "" {
 		return Cause(v)
 	}
 	return sim.Printable(v.Parts.Locks) + "."
@@ -94,6 +103,8 @@ func sortedList(words []string) string {
 type Frame struct {
 	Package  string
 	Function string // with its import path
+	// EarlierCalls counts the lines before it in that function which call the same callee. It is 0 if that is unknown.
+	EarlierCalls int
 }
 
 // DiskCall is a call that has changed a file or a name.
@@ -177,9 +188,14 @@ func (f Frame) name() string {
 	return panicstack.NameWithClosure(strings.Replace(f.Function, f.Package, strings.ReplaceAll(f.Package, "-", "_"), 1)) // it cuts at a hyphen
 }
 
-// Cause says in one sentence which sync is missing, or returns "".
+// Cause says which sync is missing, or from which state a server cannot recover. It may return "".
 func Cause(v checker.Violation) string {
 	m := v.MissingSync
+	if m.IsRecovery {
+		return sim.Printable(fmt.Sprintf("The server cannot recover from the state of %s before the %s%s. The power loss of n%d at %v undoes that call. "+
+			"No sync can fix this, because the run fails in the same way if n%[4]d is killed just before the call.",
+			m.Path, m.Call, prefixed(" in ", m.Stack), m.Node, sim.Time(m.At)))
+	}
 	if m.Identity == "" {
 		return ""
 	}
@@ -189,6 +205,10 @@ func Cause(v checker.Violation) string {
 
 // BriefCause is Cause without the experiment. The sync can belong to any function of the stack.
 func BriefCause(m checker.MissingSync) string {
+	if m.IsRecovery {
+		return sim.Printable(fmt.Sprintf("the server cannot recover from the state of %s before the %s%s; a kill at that point has the same effect, so no sync can fix this",
+			m.Path, m.Call, prefixed(" in ", m.Stack)))
+	}
 	if m.Identity == "" {
 		return ""
 	}

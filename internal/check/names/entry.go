@@ -15,12 +15,18 @@ type Entry struct {
 	Rule    string // see IsAbout
 	Finding string // as Listed returns it; "" for each finding of the rule
 	Exact   bool
-	Version int    // of the name; 0 for an entry of an earlier release
-	Callers string // of a missing sync; "" for all
+	Version int // of the name; 0 for an entry of an earlier release
+	Limits
+	Checksums string // the key callers of commit 6242ed6b; see checker.MissingSync.Callers
 }
 
 // IsNarrow reports whether an entry covers only the finding that it names.
 func (e Entry) IsNarrow() bool { return e.Version > 0 || IsMissingSync(e.Finding) }
+
+// LacksLimits reports whether an entry names a cause, but also hides other harms or other deadlocks with that name.
+func (e Entry) LacksLimits() bool {
+	return IsMissingSync(e.Finding) && e.Symptoms == nil || IsOfLocks(e.Finding) && e.Callers == nil
+}
 
 // Names reports whether an entry has the present name of a violation.
 func (e Entry) Names(v checker.Violation) bool { return e.Finding == Listed(Of(v)) }
@@ -29,9 +35,14 @@ func (e Entry) Names(v checker.Violation) bool { return e.Finding == Listed(Of(v
 func (e Entry) Covers(v checker.Violation) bool {
 	switch {
 	case e.IsNarrow():
-		return e.Finding == Listed(inVersion(v, e.Version)) && (e.Callers == "" || JoinCallers(e.Callers, v.MissingSync.Callers) == e.Callers)
+		hasChecksums := e.Checksums == "" || JoinChecksums(e.Checksums, v.MissingSync.Callers) == e.Checksums
+		isNamed := e.Finding == Listed(inVersion(v, max(e.Version, FirstInEntries)))
+		if e.Callers != nil && v.Callers != "" { // they say more than the name, in which a wrapper can show
+			isNamed = withoutFunctions(e.Finding) == withoutFunctions(Listed(Of(v)))
+		}
+		return isNamed && hasChecksums && e.beyond(LimitsOf(v), Lines(v.OtherCallers)).isEmpty()
 	case e.Rule == RuleMissingSync:
-		return v.MissingSync.Identity != ""
+		return v.MissingSync.Identity != "" || v.MissingSync.IsRecovery
 	case e.Finding == "" && v.Property == checker.Liveness: // RenameByLocks must not widen the entry
 		return IsAbout(e.Rule, ruleOf(cmp.Or(In(v, CommitA7cda2a8), v.Identity())))
 	}
@@ -45,24 +56,37 @@ func (e Entry) Covers(v checker.Violation) bool {
 	return (isNamed || !e.Exact && e.hasFirstName(v)) && IsAbout(e.Rule, v.Signature())
 }
 
+// withoutFunctions returns the start of a name that HasCallers: "DUR/missing-sync: the write".
+func withoutFunctions(name string) string {
+	name, _, _ = strings.Cut(name, " in ")
+	name, _, _ = strings.Cut(name, " held by ")
+	return name
+}
+
 func (e Entry) hasName(name string) bool {
 	return IsAbout(e.Rule, ruleOf(name)) && (e.Finding == "" || e.Finding == Listed(name))
 }
 
-// JoinCallers returns the union of lists like checker.MissingSync.Callers.
-func JoinCallers(lists ...string) string {
+// JoinChecksums returns the union of lists like checker.MissingSync.Callers.
+func JoinChecksums(lists ...string) string {
 	return strings.Join(slices.Compact(slices.Sorted(strings.FieldsSeq(strings.Join(lists, " ")))), " ")
 }
 
+// EmptyReason is a line of EntryLines.
+const EmptyReason = `reason = "..."`
+
 // EntryLines returns the known entry for a finding. The user has to complete its reason.
-func EntryLines(name string, callers ...string) []string {
+func EntryLines(name string, l Limits) []string {
 	version := "version = " + strconv.Itoa(Version)
 	if !HasCause(name) {
 		version += "  # names only a symptom, so it can hide a rare new bug"
 	}
-	lines := []string{"[[known]]", "finding = " + strconv.Quote(Listed(name)), `reason = "..."`, version}
-	if all := JoinCallers(callers...); all != "" {
-		lines = append(lines, "callers = "+strconv.Quote(all)+"  # a new caller counts: it may lack its own sync")
+	lines := []string{"[[known]]", "finding = " + strconv.Quote(Listed(name)), EmptyReason, version}
+	if len(l.Symptoms) > 0 {
+		lines = append(lines, listLine("symptoms", l.Symptoms))
+	}
+	if len(l.Callers) > 0 {
+		lines = append(lines, listLine("callers", l.Callers))
 	}
 	return lines
 }
@@ -70,7 +94,7 @@ func EntryLines(name string, callers ...string) []string {
 // inVersion returns the name that a version of the names gives to a violation.
 func inVersion(v checker.Violation, version int) string {
 	for r, row := range releases {
-		if name := In(v, Release(r)); version > 0 && row.version >= version && name != "" {
+		if name := In(v, Release(r)); row.version >= version && name != "" {
 			return name
 		}
 	}

@@ -17,7 +17,7 @@ import (
 )
 
 // Version is that of the names which this program gives. Known entries and stores record it.
-const Version = 2
+const Version = 3
 
 // FirstInEntries is the first version that known entries record.
 const FirstInEntries = 2
@@ -31,6 +31,7 @@ const (
 	Commit7ad81bb7
 	Commit57fe1b96
 	CommitA7cda2a8
+	Commit6242ed6b
 )
 
 type release struct {
@@ -47,6 +48,7 @@ var releases = [...]release{
 	Commit7ad81bb7: {commit: "7ad81bb7", field: func(v *checker.Violation) *string { return &v.Previous }},
 	Commit57fe1b96: {commit: "57fe1b96", version: 1, field: func(v *checker.Violation) *string { return &v.Earlier }, ignoresExact: true},
 	CommitA7cda2a8: {commit: "a7cda2a8", version: 1, ignoresExact: true},
+	Commit6242ed6b: {commit: "6242ed6b", version: 2},
 }
 
 // Of returns the name of the finding that a violation belongs to: that of its cause, or else that of its symptom.

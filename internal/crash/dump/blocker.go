@@ -74,6 +74,16 @@ func (s Stack) Caller() string {
 	return ""
 }
 
+// OwnFunctions returns the full names of the functions outside the standard library.
+func (s Stack) OwnFunctions() (all []string) {
+	for _, f := range s {
+		if f.isOwn() && !wrapper.MatchString(f.Function) {
+			all = append(all, f.Function)
+		}
+	}
+	return all
+}
+
 // NameWithClosure is like Name: "main.main.func2".
 func (f Frame) NameWithClosure() string { return panicstack.NameWithClosure(f.Function) }
 

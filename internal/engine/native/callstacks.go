@@ -49,6 +49,9 @@ func (t *StackTable) Add(p *Process) int {
 	return t.numbers[key]
 }
 
+// Len returns the highest number.
+func (t *StackTable) Len() int { return len(t.all) }
+
 // Stack returns nil for 0.
 func (t *StackTable) Stack(number int) *Stack {
 	if number == 0 {
@@ -77,7 +80,16 @@ func (s *Stack) Named() []Call {
 	})
 }
 
-// Checksum tells the stacks of one call apart, or is "" if no frame is Named. It outlasts new lines, and the depth of a recursion.
+// Binary returns the program of the stack.
+func (s *Stack) Binary() *Binary { return s.binary }
+
+// EarlierCalls is symbols.Table.EarlierCalls for one of the Calls.
+func (s *Stack) EarlierCalls(c Call) (count int) {
+	s.binary.withSymbols(func(t *symbols.Table) { count = t.EarlierCalls(c.Frame) })
+	return count
+}
+
+// Checksum is that of the known entries of commit 6242ed6b, or "" if no frame is Named. It outlasts new lines, and the depth of a recursion.
 func (s *Stack) Checksum() string {
 	calls := s.Named()
 	if len(calls) == 0 {

@@ -84,7 +84,20 @@ func (t *Table) Key(f Frame) string {
 	if f.IsC() { // its key outlasts only edits of other functions
 		return fmt.Sprintln(f.Function, f.Offset)
 	}
-	caller, callee := t.keyOf(f.body), t.calleeKey(f.body, call{line: int32(f.Line), callee: f.callee})
+	caller, callee := t.keysOf(f)
+	return fmt.Sprintln(caller, callee, t.EarlierCalls(f))
+}
+
+func (t *Table) keysOf(f Frame) (caller, callee string) {
+	return t.keyOf(f.body), t.calleeKey(f.body, call{line: int32(f.Line), callee: f.callee})
+}
+
+// EarlierCalls counts the earlier calls of the same callee in the function of a frame. It is 0 for an indirect call.
+func (t *Table) EarlierCalls(f Frame) int {
+	if f.IsC() {
+		return t.earlierCallsInC(f)
+	}
+	caller, callee := t.keysOf(f)
 	var earlier []int32
 	for _, b := range t.relatives(f.body) {
 		if t.keyOf(b) != caller {
@@ -97,7 +110,7 @@ func (t *Table) Key(f Frame) string {
 		}
 	}
 	slices.Sort(earlier)
-	return fmt.Sprintln(caller, callee, len(slices.Compact(earlier)))
+	return len(slices.Compact(earlier))
 }
 
 // keyOf names a function. The closures of one function differ only in the ways in which they wait.

@@ -23,6 +23,8 @@ type Table struct {
 	objects  []*Object // with the functions outside Go; the first one is the program itself
 	read     map[int]*function
 	closures map[string][]int // by the function around them; nil until it is needed
+	numbers  map[string]int   // of the functions, by their names; the same
+	allNames [][]byte         // the same
 }
 
 var le = binary.LittleEndian
@@ -100,6 +102,40 @@ func (t *Table) Names() [][]byte {
 	all := bytes.Split(t.names[:len(t.names)-len(t.units)], []byte{0})
 	for _, s := range t.objects[0].symbols {
 		all = append(all, []byte(PackageC+"."+plainName(s.name)))
+	}
+	return all
+}
+
+// NamesWith returns those of Names that contain a word.
+func (t *Table) NamesWith(word string) (all []string) {
+	if t.allNames == nil {
+		t.allNames = t.Names()
+	}
+	for _, name := range t.allNames {
+		if bytes.Contains(name, []byte(word)) {
+			all = append(all, string(name))
+		}
+	}
+	return all
+}
+
+// Callees returns the functions that one of Go calls directly. It returns nil for one that is only inlined.
+func (t *Table) Callees(name string) (all []string) {
+	if t.numbers == nil {
+		t.numbers = make(map[string]int, t.count)
+		for i := range t.count {
+			t.numbers[t.nameOf(i)] = i
+		}
+	}
+	i, exists := t.numbers[name]
+	if !exists {
+		return nil
+	}
+	f := t.function(i)
+	for _, c := range t.callsOf(f) {
+		if c.from == f.whole.number {
+			all = append(all, c.callee.name)
+		}
 	}
 	return all
 }

@@ -139,7 +139,7 @@ func (f *Finding) card(open bool) Card {
 		}
 	}
 	if (f.Entry == nil || f.hidden()) && len(f.Identity) <= longestLine {
-		for _, text := range names.EntryLines(f.Identity, f.Callers) {
+		for _, text := range names.EntryLines(f.Identity, f.Limits) {
 			c.KnownLines = append(c.KnownLines, sim.Printable(text))
 		}
 	}
@@ -184,6 +184,8 @@ func (f *Finding) standing() (text string) {
 		text += line(" It is %s.", f.Growth)
 	case f.expired != "":
 		text += line(" Its known entry %s has expired.", f.expired)
+	case e == nil && f.News != "":
+		text += line(" The entry %s.", f.News)
 	case e == nil && f.State == store.Known:
 		text += " No known entry accepts it."
 	case e == nil:

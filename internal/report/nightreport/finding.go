@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"raftsim/internal/check/names"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
@@ -19,7 +20,9 @@ type Finding struct {
 	Counts   bool          `json:"counts"`            // it keeps the night from being green
 	Entry    *store.Entry  `json:"entry,omitempty"`   // that accepted it when it was last seen
 	Growth   *store.Growth `json:"growth,omitempty"`  // of its rate in the last night, although it is known
-	Callers  string        `json:"callers,omitempty"` // of a missing sync
+	Callers  string        `json:"callers,omitempty"` // the checksums of a missing sync
+	Limits   names.Limits  `json:"limits,omitzero"`   // the keys of an entry that covers it
+	News     string        `json:"news,omitempty"`    // see store.Finding
 	Cause    string        `json:"cause,omitempty"`   // its call and lines, for people
 	Detail   string        `json:"detail"`
 	Runs     uint64        `json:"runs"`  // of the night that showed it
@@ -106,7 +109,8 @@ func findings(h *store.History, p Place) []Finding {
 
 func finding(from *store.Finding, last *store.Night, p Place) Finding {
 	f := Finding{
-		Identity: from.Identity, Rule: from.Rule, State: from.State, Counts: from.Counts, Entry: from.Entry, Growth: from.Growth, Callers: from.Callers, Cause: from.Cause, earlier: from.Earlier, Detail: from.Detail,
+		Identity: from.Identity, Rule: from.Rule, State: from.State, Counts: from.Counts, Entry: from.Entry, Growth: from.Growth, Callers: from.Callers, Cause: from.Cause, Limits: from.Limits, News: from.News,
+		earlier: from.Earlier, Detail: from.Detail,
 		RateHits: from.Hits, RateRuns: from.Runs, First: Seen(from.First), Last: Seen(from.Last), FixedIn: Seen(from.FixedIn),
 		Clean: from.Clean, Needed: from.Needed, Lacking: from.Lacking, Scenarios: from.Scenarios, Replays: from.Replays, Commands: []campaign.Command{},
 		GoneIn: Seen(from.GoneIn), Changed: from.Changed, UpgradedIn: from.UpgradedIn,
@@ -189,4 +193,4 @@ func (f *Finding) closedIn() string {
 func isSeen(s store.State) bool { return s == store.New || s == store.BackAgain || s == store.Known }
 
 // hidden reports whether only a broad entry accepts the finding: one for a rule, or with the name of an earlier version.
-func (f *Finding) hidden() bool { return f.Entry != nil && f.Entry.Finding != f.Identity }
+func (f *Finding) hidden() bool { return f.Entry != nil && !f.Entry.Means(f.Identity) }

@@ -277,11 +277,18 @@ func (r *Report) entryLines() (all []Line) {
 			hides += fmt.Sprintf(", %d new", len(e.New))
 		}
 		l.Text = line("%s (%s) hides %s. It matched %s in this night.", name(e.Place), what, hides, count(e.Runs, "run"))
-		if e.Broad && e.Finding != "" {
+		hidesOthers := slices.ContainsFunc(e.Hides, func(identity string) bool { return !e.Means(identity) })
+		if hidesOthers && e.Finding != "" && e.Version == 0 {
 			l.Warn = true
 			l.Text += " It also covers other findings through their older name, unless you add exact = true."
 		}
-		if e.Broad {
+		if e.Renamed != "" {
+			l.Warn = true
+			l.Text += " " + line("%s", e.RenameNote())
+			l.Parts = e.Lines()
+		} else if e.Broad && !hidesOthers {
+			l.Text += " It is broad, and can hide new bugs. The campaign prints a narrower entry."
+		} else if e.Broad {
 			l.Text += " It is broad, and can hide new bugs. List these in its place:"
 			l.Parts = hiddenParts(e)
 		} else if at := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.Identity == e.Finding && f.closedIn() != "" }); at >= 0 {

@@ -216,7 +216,7 @@ func sinceLastNew(nights []Night) string {
 // addEntry adds an entry of a night that began at a time, which may be zero.
 func (r *Report) addEntry(e store.EntryUse, began time.Time) {
 	if e.Expires == "" || e.Expires >= began.UTC().Format(time.DateOnly) || e.Runs > 0 {
-		broad := slices.ContainsFunc(e.Hides, func(identity string) bool { return identity != e.Finding })
+		broad := slices.ContainsFunc(e.Hides, func(identity string) bool { return !e.Means(identity) }) || e.Named().LacksLimits()
 		r.Entries = append(r.Entries, Entry{Entry: e.Entry, Runs: e.Runs, Broad: broad, Hides: append([]string{}, e.Hides...), New: append([]string{}, e.New...)})
 		return
 	}

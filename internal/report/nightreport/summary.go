@@ -57,6 +57,11 @@ func (r *Report) Summary(o *Outline, verbose bool, fold func(campaign.Command) s
 			s.Known = append(s.Known, summary.Known{Name: name(f.Identity), Runs: f.Runs, Tried: f.Tried})
 		}
 	}
+	for _, e := range r.Entries {
+		if e.Renamed != "" && !verbose {
+			s.Warnings = append(s.Warnings, line("%s has old names: %s (-v prints the changed entry)", e.Place, e.Renamed))
+		}
+	}
 	if broad := r.broadEntries(); len(broad) > 0 && !verbose {
 		s.Warnings = append(s.Warnings, line("broad entries, which can hide new bugs: %s", some(broad, mostReasons)))
 	}

@@ -19,8 +19,9 @@ const longWait = time.Second
 // lockWait says who holds the locks for which goroutines wait in a standstill.
 type lockWait struct {
 	text       string
-	mark       string // "" if the holder is unknown
-	isDeadlock bool   // it cannot end
+	mark       string       // "" if the holder is unknown
+	isDeadlock bool         // it cannot end
+	stacks     []dump.Stack // of the functions in the mark
 }
 
 // locksIn returns each deadlock, and then each other long wait, the longest first. A lock that changes hands does not stop a
@@ -36,7 +37,7 @@ func locksIn(stacks string, standstill time.Duration) (waits []lockWait) {
 		for _, s := range c.Stacks() {
 			sites = append(sites, siteOf(s))
 		}
-		waits = append(waits, lockWait{text: "a deadlock: " + all.Explain(c[0]), mark: names.Deadlock(sites), isDeadlock: true})
+		waits = append(waits, lockWait{text: "a deadlock: " + all.Explain(c[0]), mark: names.Deadlock(sites), isDeadlock: true, stacks: c.Stacks()})
 	}
 	waiting := slices.DeleteFunc(slices.Clone(all), isBrief)
 	slices.SortStableFunc(waiting, func(a, b *dump.Goroutine) int { return cmp.Compare(b.Waited, a.Waited) })
@@ -44,8 +45,14 @@ func locksIn(stacks string, standstill time.Duration) (waits []lockWait) {
 		wait := lockWait{text: "a long wait for a lock: " + all.Explain(g)}
 		if hold := g.LastHold(); hold != nil && g.Waited >= standstill/2 {
 			wait.mark, wait.isDeadlock = markOfHold(hold), hold.Holder == nil && len(hold.Started) == 0
+			wait.stacks = []dump.Stack{hold.Took}
+			if hold.Holder != nil {
+				wait.stacks = append(wait.stacks, hold.Holder.Stack)
+			}
 		}
-		if !slices.ContainsFunc(waits, func(w lockWait) bool { return w.mark == wait.mark }) {
+		if at := slices.IndexFunc(waits, func(w lockWait) bool { return w.mark == wait.mark }); at >= 0 {
+			waits[at].stacks = append(waits[at].stacks, wait.stacks...)
+		} else {
 			waits = append(waits, wait)
 		}
 	}
@@ -82,9 +89,11 @@ func (w *world) nameByLocks(v *checker.Violation) (others []checker.Violation) {
 			if wait.mark != "" {
 				names.RenameByLocks(&named, wait.mark)
 			}
-			if !slices.ContainsFunc(all, func(o checker.Violation) bool { return o.Mark == named.Mark }) {
-				all = append(all, named)
+			at := slices.IndexFunc(all, func(o checker.Violation) bool { return o.Mark == named.Mark })
+			if at < 0 {
+				at, all = len(all), append(all, named)
 			}
+			n.addCallers(&all[at], wait.stacks)
 		}
 	}
 	if len(all) > 1 {
@@ -98,6 +107,32 @@ func (w *world) nameByLocks(v *checker.Violation) (others []checker.Violation) {
 	}
 	*v = all[0]
 	return all[1:]
+}
+
+// addCallers gives a violation some stacks of a server.
+func (n *node) addCallers(v *checker.Violation, stacks []dump.Stack) {
+	for _, s := range stacks {
+		own := names.StackOfFunctions(s.OwnFunctions())
+		if slices.Contains(names.Lines(v.Callers), own.String()) {
+			continue
+		}
+		v.Callers = names.JoinStacks(v.Callers, own)
+		for _, b := range n.world.programs.binaries[n.role] {
+			v.OtherCallers = names.JoinStacks(v.OtherCallers, own.OtherPaths(b)...)
+		}
+	}
+}
+
+// ServerPrograms returns the builds of the servers, so that known entries can follow their functions.
+func (s *System) ServerPrograms() (all []names.Program) {
+	for _, r := range s.file.Roles {
+		for _, b := range s.binaries[r] {
+			if !slices.Contains(s.file.Clients, r) {
+				all = append(all, b)
+			}
+		}
+	}
+	return all
 }
 
 // hasServedSinceWaits reports whether the cluster has still worked after all long waits for locks had begun. Something else

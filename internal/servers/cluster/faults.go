@@ -202,6 +202,9 @@ func (n *node) survives(m nemesis.Moment) bool {
 	if !n.up() || n.isClient() || w.stopped || n.Death != stage.Alive {
 		return true // what a dying process has stored in mapped files reaches them
 	}
+	if m != nemesis.MomentSent && n.diesInTrial() {
+		return false
+	}
 	w.counts.moments[m]++
 	isRare := w.nemesis.AtMoment(n.Proc, m)
 	if isRare {

@@ -8,7 +8,7 @@ package cluster
 // because the server goes another way after its restart. So both results must also hold in placebo trials, which go another
 // way on purpose.
 //
-// Then all calls with that name become durable, and the search begins again with what the run still shows.
+// A further trial tells a bug of the recovery apart (recoverytrial.go). Then all calls with that name become durable, and the search begins again with what the run still shows.
 
 import (
 	"cmp"
@@ -182,6 +182,10 @@ type cause struct {
 	target   shown // for which the trials were made
 	symptom  shown // of the trial that loses the call
 	lossless tried
+	call     suspect
+
+	callers, otherCallers string   // see checker.Violation
+	unrecoverable         []string // the symptoms that no sync can fix
 }
 
 // find looks for the cause of a violation. trace is its run with stacks, at least until that violation. mayBeOther says that
@@ -212,7 +216,8 @@ func (s *syncSearch) find(v shown, trace *syncTrial) (found *cause, mayBeOther b
 	if !call.lacksSync {
 		return nil, false
 	}
-	found = &cause{MissingSync: trace.missingSync(call.last, trace.losses[call.loss-1]), target: v, lossless: lossless}
+	found = &cause{MissingSync: trace.missingSync(call.last, trace.losses[call.loss-1]), target: v, lossless: lossless, call: call}
+	trace.addCaller(found, call.last.Caller)
 	for agree, disagree := 0, 0; agree < placebosNeeded; {
 		placebo := agree + disagree + 1
 		symptom := sparing(border{loss: call.loss, upTo: call.first.Number - 1, placebo: placebo}).newIn(lossless)
@@ -260,43 +265,62 @@ func (s *syncSearch) needsLaterLoss(v shown) bool {
 	return t.hasVerdict && !t.has(v)
 }
 
+// blamed is the cause of a violation, or the zero value.
+type blamed struct {
+	cause   *cause
+	symptom string
+}
+
 // experiment is the result for one run.
 type experiment struct {
-	causes  []checker.MissingSync // by violation
-	further []checker.Violation   // that only trials show
+	causes  []blamed            // by violation
+	further []checker.Violation // that only trials show
 }
 
 // explain gives each violation the first cause without which it goes away.
 func (s *syncSearch) explain(original []shown) (e experiment) {
-	e.causes = make([]checker.MissingSync, len(original))
+	e.causes = make([]blamed, len(original))
 	rest := tried{shows: original}
 	for len(s.durable) < mostCauses {
 		c := s.findFirst(rest.shows, rest.syncTrial)
 		if c == nil {
 			break
 		}
-		s.durable = append(s.durable, c.Identity)
-		rest = s.try(&syncTrial{durable: s.durable, until: sim.Never})
-		c.Callers = names.JoinCallers(c.Callers, rest.callersOf(c.Identity))
+		until := c.target.until
+		for _, v := range original {
+			until = max(until, v.until)
+		}
+		durable := slices.Concat(s.durable, []string{c.Identity})
+		rest = s.try(&syncTrial{durable: durable, until: sim.Never})
+		c.unrecoverable = s.unrecoverable(c, until)
+		s.durable = durable
+		rest.addCallers(c)
 		c.Trials, c.IsUnchecked = s.trials, !rest.hasVerdict
-		isUsed := false
+		var positions []int
+		var caused []checker.Violation
 		for i, v := range original {
 			mayFollow := v.at >= sim.Time(c.At) && !c.lossless.has(v) && !rest.repeats(v)
-			if e.causes[i].Identity == "" && mayFollow && s.isNoChance(v, c) {
-				e.causes[i], isUsed = c.MissingSync, true
+			if e.causes[i].cause == nil && mayFollow && s.isNoChance(v, c) {
+				positions, caused = append(positions, i), append(caused, v.Violation)
 			}
 		}
-		if !isUsed {
-			e.further = append(e.further, ofTrial(c.symptom.Violation, c.MissingSync))
+		for _, i := range positions {
+			e.causes[i] = blamed{cause: c, symptom: symptomAmong(original[i].Violation, caused)}
 		}
+		if caused == nil {
+			v := ofTrial(c.symptom.Violation)
+			c.blame(&v, names.Symptom(v))
+			e.further = append(e.further, v)
+		}
+		c.target, c.symptom, c.lossless, c.call = shown{}, shown{}, tried{}, suspect{} // the cache must not keep the files of trials
 	}
 	for _, v := range rest.shows {
 		isListed := false
 		for i, o := range original {
-			isListed = isListed || o.Identity() == v.Identity() && e.causes[i].Identity == ""
+			isListed = isListed || o.Identity() == v.Identity() && e.causes[i].cause == nil
 		}
 		if !isListed {
-			e.further = append(e.further, ofTrial(v.Violation, checker.MissingSync{}))
+			e.further = append(e.further, ofTrial(v.Violation))
 		}
 	}
 	return e
@@ -323,8 +347,8 @@ func (s *syncSearch) lossesBefore(v shown) int {
 }
 
 // ofTrial returns a violation of a trial as one of the run, whose record lacks its steps and operations.
-func ofTrial(v checker.Violation, cause checker.MissingSync) checker.Violation {
-	v.MissingSync, v.MissingSync.InTrial = cause, true
+func ofTrial(v checker.Violation) checker.Violation {
+	v.MissingSync.InTrial = true
 	v.Step, v.At, v.Against, v.Repeats = 0, 0, checker.Evidence{}, ""
 	v.Detail = fmt.Sprintf("once the other missing syncs of this run are added, it fails in another way: %s", v.Detail)
 	v.Parts = checker.Parts{Headline: v.Parts.Headline}
@@ -349,13 +373,12 @@ func (w *world) addCauses(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) err
 		}
 		experiments.store(key, e)
 	}
-	for i := range o.Violations {
-		o.Violations[i].MissingSync = e.causes[i]
+	for i, b := range e.causes {
+		if b.cause != nil {
+			b.cause.blame(&o.Violations[i], b.symptom)
+		}
 	}
 	o.Violations = slices.Concat(o.Violations, e.further)
-	for _, found := range o.Violations {
-		o.Evidence.AddCallers(found.MissingSync.Identity, found.MissingSync.Callers)
-	}
 	return nil
 }
 

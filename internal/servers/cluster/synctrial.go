@@ -19,13 +19,16 @@ import (
 // syncTrial is a further run in which power losses take less.
 type syncTrial struct {
 	border
-	durable   []string // the names of the calls that survive each power loss
-	until     sim.Time // the run ends then
-	hasStacks bool     // it reads the stack of each call
+	durable   []string   // the names of the calls that survive each power loss
+	until     sim.Time   // the run ends then
+	hasStacks bool       // it reads the stack of each call
+	killAt    crashPoint // after that kill, power losses take nothing
 
-	stacks native.StackTable
-	frames map[int][]native.Call // by the number of a stack
-	losses []powerLoss
+	isKilled bool
+	killedAt sim.Time
+	stacks   native.StackTable
+	frames   map[int][]native.Call // by the number of a stack
+	losses   []powerLoss
 }
 
 // border says that one power loss spares its calls up to a number, and that later ones take nothing.
@@ -69,14 +72,20 @@ func (n *node) losePower() {
 	}
 	number := len(t.losses) + 1
 	lost := n.files.LosePower(n.EndProcess, func(c *files.Call) bool {
-		isBeyond := t.loss > 0 && (number > t.loss || number == t.loss && c.Number <= t.upTo)
+		isBeyond := t.isKilled || t.loss > 0 && (number > t.loss || number == t.loss && c.Number <= t.upTo)
 		return isBeyond || t.durable != nil && slices.Contains(t.durable, names.MissingSync(t.diskCall(c)))
 	})
 	t.losses = append(t.losses, powerLoss{at: n.world.stage.Kernel.Now(), server: n.Proc, lost: lost})
 	if number == t.loss {
-		n.Downtime += time.Duration(t.placebo) * placeboDelay
-		n.placebo = uint64(t.placebo)
+		n.takePlacebo()
 	}
+}
+
+// takePlacebo lets the next start of a server go another way, in a placebo trial.
+func (n *node) takePlacebo() {
+	placebo := n.world.trial.placebo
+	n.Downtime += time.Duration(placebo) * placeboDelay
+	n.placebo = uint64(placebo)
 }
 
 // endTrial ends a trial at its time.
@@ -87,19 +96,19 @@ func (w *world) endTrial() {
 	}
 }
 
-func (t *syncTrial) framesOf(c *files.Call) []native.Call {
+func (t *syncTrial) framesOf(stack int) []native.Call {
 	if t.frames == nil {
 		t.frames = map[int][]native.Call{}
 	}
-	if _, isKnown := t.frames[c.Caller]; !isKnown {
-		t.frames[c.Caller] = t.stacks.Stack(c.Caller).Named()
+	if _, isKnown := t.frames[stack]; !isKnown {
+		t.frames[stack] = t.stacks.Stack(stack).Named()
 	}
-	return t.frames[c.Caller]
+	return t.frames[stack]
 }
 
 func (t *syncTrial) diskCall(c *files.Call) names.DiskCall {
 	call := names.DiskCall{Verb: string(c.Verb), Path: c.Path}
-	for _, f := range t.framesOf(c) {
+	for _, f := range t.framesOf(c.Caller) {
 		call.Frames = append(call.Frames, names.Frame{Package: f.Package, Function: f.Function})
 		call.IsInC = call.IsInC || f.IsInC()
 	}
@@ -113,11 +122,10 @@ const mostShownCalls = 7
 func (t *syncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSync {
 	call := t.diskCall(c)
 	m := checker.MissingSync{Identity: names.MissingSync(call), Call: call.Verb, Path: c.Path, Needs: "file", Node: uint64(loss.server), At: int64(loss.at)}
-	m.Callers = t.stacks.Stack(c.Caller).Checksum()
 	if c.Verb.ChangesName() {
 		m.Needs = "folder"
 	}
-	frames, named := t.framesOf(c), call.Named()
+	frames, named := t.framesOf(c.Caller), call.Named()
 	if len(frames) == 0 {
 		return m
 	}
@@ -134,16 +142,41 @@ func (t *syncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSy
 	return m
 }
 
-// callersOf returns the callers of all lost calls with a name that lack a sync.
-func (t *syncTrial) callersOf(name string) (callers string) {
+// stackOf returns the stack with a number as a known entry has it.
+func (t *syncTrial) stackOf(number int) names.Stack {
+	var frames []names.Frame
+	for _, f := range t.framesOf(number) {
+		frames = append(frames, names.Frame{Package: f.Package, Function: f.Function, EarlierCalls: t.stacks.Stack(number).EarlierCalls(f)})
+	}
+	return names.StackOf(frames)
+}
+
+// addCaller gives a cause the stack with a number, and the other paths to its call: those of the trial, and those in the code.
+func (t *syncTrial) addCaller(c *cause, number int) {
+	own := t.stackOf(number)
+	if own == nil {
+		return
+	}
+	c.Callers = names.JoinChecksums(c.Callers, t.stacks.Stack(number).Checksum())
+	c.callers = names.JoinStacks(c.callers, own)
+	others := own.OtherPaths(t.stacks.Stack(number).Binary())
+	for other := 1; other <= t.stacks.Len(); other++ {
+		if frames := t.framesOf(other); len(frames) > 0 && frames[0].Function == t.framesOf(number)[0].Function {
+			others = append(others, t.stackOf(other))
+		}
+	}
+	c.otherCallers = names.JoinStacks(c.otherCallers, others...)
+}
+
+// addCallers is addCaller for all lost calls with the name of the cause that lack a sync.
+func (t *syncTrial) addCallers(c *cause) {
 	isSeen := map[int]bool{}
 	for _, loss := range t.losses {
-		for _, c := range loss.lost {
-			if c.LacksSync && !isSeen[c.Caller] && names.MissingSync(t.diskCall(c)) == name {
-				isSeen[c.Caller] = true
-				callers = names.JoinCallers(callers, t.stacks.Stack(c.Caller).Checksum())
+		for _, call := range loss.lost {
+			if call.LacksSync && !isSeen[call.Caller] && names.MissingSync(t.diskCall(call)) == c.Identity {
+				isSeen[call.Caller] = true
+				t.addCaller(c, call.Caller)
 			}
 		}
 	}
-	return callers
 }

@@ -10,6 +10,7 @@ import (
 	"raftsim/checker"
 	"raftsim/faults"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/names"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/native"
@@ -121,6 +122,11 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	}
 	if err := w.addCauses(v, c, o); err != nil {
 		return nil, err
+	}
+	for _, found := range o.Violations {
+		limits := names.LimitsOf(found)
+		o.Evidence.Symptoms.AddAbout(names.Of(found), limits.Symptoms)
+		o.Evidence.Callers.AddAbout(names.Of(found), limits.Callers)
 	}
 	return o, w.addRemarks(v, c, o)
 }

@@ -64,7 +64,11 @@ func (h harm) when() string {
 
 func (h harm) facts() checker.Harm {
 	isCondition := h.kind == wrongSuccess || h.kind == wrongRefusal
-	return checker.Harm{LostWrite: h.kind == lostWrite, WrongCas: isCondition && h.verb == "cas", AfterRestart: h.restart != noRestart || h.wiped}
+	isWrongValue := slices.Contains([]harmKind{inventedValue, droppedValue, refusedValue, doubledAppend}, h.kind)
+	return checker.Harm{
+		LostWrite: h.kind == lostWrite, WrongCas: isCondition && h.verb == "cas", AfterRestart: h.restart != noRestart || h.wiped,
+		MissesWrite: !isWrongValue, WrongValue: isWrongValue,
+	}
 }
 
 // IsLoss reports whether a built-in model has found a write to be lost.

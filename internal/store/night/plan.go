@@ -37,14 +37,21 @@ func planOf(c *campaign.Config, o *Options) (store.Plan, error) {
 		Inconclusive: store.Fraction{Num: o.Inconclusive.Num, Den: max(o.Inconclusive.Den, 1)},
 	}
 	for _, e := range c.Known.Entries() {
-		entry := store.Entry{Place: e.Place, Rule: e.Rule, Finding: e.Finding, Scenario: e.Scenario, Detail: e.Detail, With: e.With, Reason: e.Reason, Callers: e.Callers}
-		entry.Exact, entry.Version, entry.Rate = e.Exact, e.Version, store.Fraction{Num: e.Rate.Num, Den: e.Rate.Den}
-		if !e.Expires.IsZero() {
-			entry.Expires = e.Expires.AddDate(0, 0, -1).Format(time.DateOnly)
-		}
-		p.Known = append(p.Known, entry)
+		p.Known = append(p.Known, entryOf(e))
 	}
 	return p, err
+}
+
+func entryOf(e campaign.KnownEntry) store.Entry {
+	entry := store.Entry{
+		Place: e.Place, Rule: e.Rule, Finding: e.Finding, Scenario: e.Scenario, Detail: e.Detail, With: e.With, Reason: e.Reason,
+		Callers: e.Callers, Symptoms: e.Symptoms, Stacks: e.Stacks,
+		Exact: e.Exact, Version: e.Version, Rate: store.Fraction{Num: e.Rate.Num, Den: e.Rate.Den},
+	}
+	if !e.Expires.IsZero() {
+		entry.Expires = e.Expires.AddDate(0, 0, -1).Format(time.DateOnly)
+	}
+	return entry
 }
 
 // configured is a protocol of real servers.

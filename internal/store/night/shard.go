@@ -123,6 +123,7 @@ func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
 		folder.Close()
 		return nil, err
 	}
+	s.followRenames()
 	s.addScopes()
 	s.earlier = sync.OnceValue(s.earlierStates)
 	if last := folder.LastNight(); o.Night != "" || last == "" || !s.enter(last, c.Seeds) || s.Resumed.Ended {
@@ -171,7 +172,7 @@ func (s *Shard) enter(night string, seeds campaign.Range) bool {
 func (s *Shard) restore() (err error) {
 	s.last = *s.Resumed
 	before := &s.Resumed.Tally
-	s.tally.Add(&store.Tally{Scenarios: before.Scenarios, Digest: before.Digest, Sightings: before.Sightings, Callers: before.Callers, Causes: before.Causes})
+	s.tally.Add(&store.Tally{Scenarios: before.Scenarios, Digest: before.Digest, Sightings: before.Sightings, Callers: before.Callers, Limits: before.Limits, Causes: before.Causes})
 	s.tally.Add(&store.Tally{Former: before.Former, Formers: before.Formers, Earlier: before.Earlier, Before: before.Before})
 	if len(s.last.State) > 0 {
 		s.state, err = unpack(s.last.State)

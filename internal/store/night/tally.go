@@ -48,6 +48,7 @@ func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
 	for i, f := range shown {
 		identity := nameOf(f.Violation)
 		s.noteFormer(f.Violation)
+		s.noteListedName(identity, f.Known)
 		if !slices.ContainsFunc(shown[:i], func(o campaign.Shown) bool { return nameOf(o.Violation) == identity }) {
 			s.tally.See(store.Sighting{
 				Identity: identity, Scenario: run.Scenario, Known: f.Known, Runs: 1, Seed: run.Seed,
@@ -64,8 +65,11 @@ func nameOf(v checker.Violation) string { return sim.Printable(names.Of(v)) }
 // The caller holds s.counting.
 func (s *Shard) noteFormer(v checker.Violation) {
 	name, past := nameOf(v), names.PastOf(v)
-	if m := v.MissingSync; m.Identity != "" {
+	if m := v.MissingSync; m.Call != "" {
 		s.tally.Add(&store.Tally{Callers: map[string]string{name: m.Callers}, Causes: map[string]string{name: names.BriefCause(m)}})
+	}
+	if names.HasCallers(name) {
+		s.tally.Add(&store.Tally{Limits: map[string]names.Limits{name: names.LimitsOf(v)}})
 	}
 	if past.Earlier != nil {
 		s.tally.Add(&store.Tally{Earlier: map[string][]string{name: past.Earlier}})
@@ -200,9 +204,9 @@ func wordsOf(cat *scenarios.Catalogue) (words []store.Word, err error) {
 	return append(words, faultWords(cat)...), err
 }
 
-// Callers returns those of a missing sync, in the runs and the replays of the shard.
-func (s *Shard) Callers(identity string) string {
+// Limits returns what the runs and the replays of the shard have shown of a finding.
+func (s *Shard) Limits(identity string) names.Limits {
 	s.counting.Lock()
 	defer s.counting.Unlock()
-	return s.tally.Callers[identity]
+	return s.tally.Limits[identity]
 }

@@ -28,6 +28,7 @@ func (v Verb) ChangesName() bool { return v == Create || v == Rename || v == Rem
 // Call has changed a name or some bytes.
 type Call struct {
 	Number uint64 // from 1 on each machine
+	Moment uint64 // FS.Moments just before it
 	Verb   Verb
 	Caller int    // see Config.Caller
 	Path   string // at the time of the call
@@ -69,7 +70,7 @@ type callLog struct {
 
 func (fs *FS) noteCall(c Call) *Call {
 	fs.calls.count++
-	c.Number, c.life = fs.calls.count, fs.life
+	c.Number, c.Moment, c.life = fs.calls.count, fs.moments, fs.life
 	c.at, c.earlierSyncAt = fs.config.TimeOfRun(), c.inode.syncAt
 	if c.Verb.ChangesName() {
 		c.earlierSyncAt = fs.calls.folderSyncAt

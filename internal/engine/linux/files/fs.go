@@ -60,6 +60,7 @@ type Config struct {
 // FS is the file system of one machine, for one run. It outlives processes. Calls with a path take the
 // directory that a relative path begins in; nil stands for the root.
 type FS struct {
+	moments    uint64
 	forgets    bool        // see SyncForTheLastTime
 	unreported linux.Errno // see SyncAndReport
 	config     Config
@@ -258,7 +259,13 @@ func (fs *FS) noteDiscard(n *inode) {
 }
 
 // survives reports whether the process survives a moment.
-func (fs *FS) survives(op Op) bool { return fs.config.Moment == nil || fs.config.Moment(op) }
+func (fs *FS) survives(op Op) bool {
+	fs.moments++
+	return fs.config.Moment == nil || fs.config.Moment(op)
+}
+
+// Moments counts the calls of Config.Moment, with the present one.
+func (fs *FS) Moments() uint64 { return fs.moments }
 
 func errnoOf(err error) linux.Errno {
 	switch {
