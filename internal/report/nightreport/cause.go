@@ -150,10 +150,11 @@ func isStandstill(identity string) bool {
 }
 
 func harmOf(f *Finding) summary.Harm {
-	if f.Case != nil && f.Case.stuck {
-		return summary.StaysDown
+	harm := summary.HarmOf(f.Identity)
+	if f.Case != nil && f.Case.stuck { // older stores also say that of failed assertions
+		return min(harm, summary.StaysDown)
 	}
-	return summary.HarmOf(f.Identity)
+	return harm
 }
 
 // causeLists returns a list for each harm, with a line for each cause.

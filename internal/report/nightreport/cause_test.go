@@ -51,6 +51,20 @@ func manyNames(t *testing.T, dir string) *fixture {
 	return f
 }
 
+func TestAFailedAssertionRanksAsASafetyViolation(t *testing.T) {
+	const assertion = "CRASH/assertion-one-leader: one leader"
+	for _, stuck := range []bool{false, true} {
+		findings := []Finding{
+			{Identity: "LIVE/server-not-ready", Counts: true, Runs: 9},
+			{Identity: assertion, Counts: true, Runs: 1, Case: &Case{stuck: stuck}},
+		}
+		got := named(causes(findings, new(store.Tally)))
+		if want := (Cause{Harm: "Lost or wrong data", Findings: []string{assertion}, Runs: 1}); !cmp.Equal(got[0], want) {
+			t.Errorf("stuck is %v: got %+v", stuck, got)
+		}
+	}
+}
+
 func TestCauses(t *testing.T) {
 	r := manyNames(t, t.TempDir()).report(".")
 	first := Cause{Harm: "Lost or wrong data", Findings: []string{"LIN/own-judge: watch-unique", "LIN/own-judge: watch-ordered"}, Runs: 9}

@@ -32,6 +32,8 @@ func HarmOf(identity string) Harm {
 	switch property, _, _ := strings.Cut(rule, "/"); {
 	case property == "TEST":
 		return FailedTest
+	case strings.HasPrefix(rule, "CRASH/assertion-"): // it states a safety rule, and the program goes on
+		return WrongData
 	case rule == "LIVE/server-not-ready":
 		return StaysDown
 	case property == "LIVE", property == "BOUND", rule == "CRASH/program-busy":

@@ -12,10 +12,11 @@ import (
 
 func TestTheWorstFindingComesFirst(t *testing.T) {
 	s := Summary{Subject: "the servers", Next: "simrun explain a.seed", Verdict: "9 runs: 9 violations\n", Failed: true}
-	for runs, identity := range []string{"LIN/not-linearizable: lost", "ES/two-leaders-in-term", "LIVE/no-progress", "CRASH/program-ended: a"} {
+	for runs, identity := range []string{"LIN/not-linearizable: lost", "ES/two-leaders-in-term", "LIVE/no-progress", "CRASH/program-ended: a", "CRASH/assertion-one-leader"} {
 		s.Findings = slices.Insert(s.Findings, 0, Finding{Harm: HarmOf(identity), Runs: uint64(runs), Text: identity})
 	}
 	const want = `== Lost or wrong data, and other safety violations
+CRASH/assertion-one-leader
 ES/two-leaders-in-term
 LIN/not-linearizable: lost
 == Loss of liveness

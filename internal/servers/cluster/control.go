@@ -6,10 +6,10 @@ package cluster
 
 import (
 	"slices"
-	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/report/summary"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/internal/store/plaindata"
@@ -120,12 +120,4 @@ func JudgeControl(res *scenarios.Result) evidence.Control {
 }
 
 // showsLoss reports whether a judge objects to answers or states. A crash or a standstill says nothing about that.
-func showsLoss(v checker.Violation) bool {
-	switch v.Property {
-	case checker.Liveness, checker.Bound:
-		return false
-	case checker.Crash:
-		return strings.HasPrefix(v.Rule, "assertion-")
-	}
-	return true
-}
+func showsLoss(v checker.Violation) bool { return summary.HarmOf(v.Signature()) == summary.WrongData }

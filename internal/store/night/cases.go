@@ -341,7 +341,8 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	}
 	c.Origin = origin.OfScenarios(cat, c.Scenario).String()
 	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil
-	c.Needs, c.Stuck = s.needs(c), !c.IsFurther() && v.Property == checker.Crash && s.stuck(c, res)
+	isExit := v.Property == checker.Crash && summary.HarmOf(v.Signature()) != summary.WrongData
+	c.Needs, c.Stuck = s.needs(c), !c.IsFurther() && isExit && s.stuck(c, res)
 	if !hangs(c.Identity) && !c.IsFurther() && !c.isUnconfirmed {
 		c.Explanation = s.explanation(c, names.Of(v))
 	}
