@@ -51,7 +51,7 @@ func (w stoppedWorld) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, erro
 // startProcess starts the program of a life.
 func (n *node) startProcess(l *life) (*native.Process, error) {
 	w := n.world
-	binary, c := w.programs.binaries[n.role][n.build], n.processConfig(l)
+	binary, c := w.programs.binaries[n.role][n.source()], n.processConfig(l)
 	if n.hasAllBulkClients() {
 		binary = w.programs.bulkBinary
 	}

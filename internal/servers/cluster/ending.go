@@ -120,7 +120,7 @@ func (e *ending) addAbort(a native.Abort) {
 	}
 }
 
-func (n *node) isBinary() bool { return !n.runsSteps() && n.role.Builds[n.build].Binary != "" }
+func (n *node) isBinary() bool { return !n.runsSteps() && n.role.Builds[n.source()].Binary != "" }
 
 // endingOfBinary is endingOf for a binary that no signal has crashed.
 func endingOfBinary(exit native.Exit, output string, age func(later int) time.Duration, timeout time.Duration) ending {

@@ -9,7 +9,7 @@ import (
 
 // release returns the release of the build that a server starts next. A client gets that of the first server.
 func (n *node) release() build.Release {
-	r, index := n.role, n.build
+	r, index := n.role, n.source()
 	if n.isClient() {
 		r, index = n.world.file.UnderTest()[0], 0
 	}

@@ -45,7 +45,7 @@ func (n *node) versionsOf(b *native.Binary) []string {
 	switch {
 	case b.Version != "":
 		all = append(all, b.Module+" "+b.Version)
-	case n.role != n.world.file.UnderTest()[0] || n.build > 0 || origin.Commit == "":
+	case n.role != n.world.file.UnderTest()[0] || n.source() > 0 || origin.Commit == "":
 		all = append(all, "local source")
 	case origin.Changed:
 		all = append(all, "commit "+origin.Commit+" with changes")
@@ -55,10 +55,10 @@ func (n *node) versionsOf(b *native.Binary) []string {
 	for _, library := range b.Raft {
 		all = append(all, strings.TrimSpace(library.Path+" "+library.Version))
 	}
-	for _, tag := range n.role.Builds[n.build].Tags {
+	for _, tag := range n.role.Builds[n.source()].Tags {
 		all = append(all, "tag "+tag)
 	}
-	if n.role.Builds[n.build].Race {
+	if n.role.Builds[n.source()].Race {
 		all = append(all, "-race")
 	}
 	return append(slices.Compact(all), info.GoVersion)

@@ -156,6 +156,9 @@ func (s *System) makeMixed(seed uint64) *scenarios.Case {
 	if s.binaries != nil && s.deferred == nil && !s.unhooked && !s.hasHooks { // the run is the same, but the line would mislead
 		c.Overrides = slices.DeleteFunc(c.Overrides, nemesis.IsFrequentLine)
 	}
+	if !slices.ContainsFunc(s.file.Servers, s.hasOlderUpgrade) {
+		c.Overrides = slices.DeleteFunc(c.Overrides, nemesis.IsOlderFirstLine)
+	}
 	return c
 }
 

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"raftsim/internal/engine/build"
+	"raftsim/internal/engine/native"
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
@@ -64,8 +65,10 @@ func (s *System) forFaults(random bool, seed uint64, b behaviour.Behaviour, line
 		return s, nil
 	}
 	drawn := nemesis.Of(nemesis.WithKeysOf(s.file, lines), seed, nemesis.WayIn(b, lines))
-	isUpgrade := func(d sim.Disturbance) bool { return d.Key.Purpose() == nemesis.PurposeUpgrade }
-	if random && drawn.Has(nemesis.FamilyOf(nemesis.PurposeUpgrade)) || slices.ContainsFunc(lines, isUpgrade) {
+	needsBoth := func(d sim.Disturbance) bool {
+		return d.Key.Purpose() == nemesis.PurposeUpgrade || nemesis.IsOlderFirstLine(d)
+	}
+	if random && drawn.Has(nemesis.FamilyOf(nemesis.PurposeUpgrade)) || slices.ContainsFunc(lines, needsBoth) {
 		return s.withUpgrades()
 	}
 	return s, nil
@@ -78,4 +81,28 @@ func (s *System) prepareRun(c *scenarios.Case) error {
 		_, err = s.inVariant(variantOf(c.Behaviour()))
 	}
 	return err
+}
+
+// hasOlderUpgrade is isOlderUpgrade for the compiled first build. It is false before Compile.
+func (s *System) hasOlderUpgrade(r *clusterfile.Role) bool {
+	return len(s.binaries[r]) > 0 && s.isOlderUpgrade(r, s.binaries[r][0])
+}
+
+// isOlderUpgrade reports whether the key upgrade names an older release of the first build's program. Such a release is the
+// start of the upgrade. The flag always names its end, so a user can still ask for a downgrade.
+func (s *System) isOlderUpgrade(r *clusterfile.Role, first *native.Binary) bool {
+	if flag := s.file.Choices[clusterfile.FlagUpgrade]; len(r.Builds) == 1 || flag != "" && flag != clusterfile.AsInFile {
+		return false
+	}
+	second, release := r.Builds[1], build.ReleaseOf(first.Version)
+	isSameProgram := second.Package == r.Builds[0].Package && second.Module == r.Builds[0].Module
+	return isSameProgram && release != nil && build.ReleaseOf(second.Version).Before(release)
+}
+
+// source returns the index in Role.Builds of the build that a node starts next. The field build has the order of the run instead.
+func (n *node) source() int {
+	if n.world.switches.OlderFirst && n.world.system.hasOlderUpgrade(n.role) {
+		return 1 - n.build
+	}
+	return n.build
 }

@@ -32,6 +32,9 @@ func MixedCase(f *clusterfile.File, seed uint64) *scenarios.Case {
 	} else if d.LaterPOSIX() {
 		c.Overrides = append(c.Overrides, switchLine(purposeLaterPOSIX))
 	}
+	if f.Upgrades() && d.Has("upgrade") && !d.Lone {
+		c.Overrides = append(c.Overrides, switchLine(purposeOlderFirst))
+	}
 	if d.wantsFrequent() {
 		c.Overrides = append(c.Overrides, switchLine(purposeFrequent))
 	}
@@ -61,6 +64,7 @@ func SetLike(f *clusterfile.File, c, other *scenarios.Case) {
 	}
 	o.Workload.Keys = other.Options.Workload.Keys
 	way := WayIn(c.Behaviour(), c.Overrides)
+	olderFirst := slices.DeleteFunc(slices.Clone(c.Overrides), func(d sim.Disturbance) bool { return !IsOlderFirstLine(d) })
 	lone := slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return !Permits(f, d.Key.Purpose()) })
 	if len(lone) == 0 { // a single long fault needs its window
 		o.Run.Window = min(o.Run.Window, 2*other.Options.Run.Window)
@@ -79,6 +83,6 @@ func SetLike(f *clusterfile.File, c, other *scenarios.Case) {
 			c.Overrides = append(c.Overrides, d)
 		}
 	}
-	c.Overrides = slices.Concat(c.Overrides, lone, way.lines(), snapshotKeyLines(f))
+	c.Overrides = slices.Concat(c.Overrides, lone, olderFirst, way.lines(), snapshotKeyLines(f))
 	sim.SortDisturbances(c.Overrides)
 }

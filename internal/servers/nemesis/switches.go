@@ -30,6 +30,7 @@ type Switches struct {
 	ByFile      bool          // each kind of file at a call of the disk is a place of its own
 	Inspections bool          // a further client compares the states of the servers
 	LaterPOSIX  bool          // each disk gets the model posix once its server has started
+	OlderFirst  bool          // see purposeOlderFirst
 	Control     bool          // all disks go back at the end of the window, for the self-check
 
 	fates                          *sim.Fates
@@ -70,6 +71,7 @@ func (n *Nemesis) ReadSwitches() Switches {
 	s.Early = s.ask(purposeEarly)
 	s.Inspections = n.file.Inspector() != nil && s.ask(purposeInspections)
 	s.LaterPOSIX = n.file.LaterPOSIX && s.ask(purposeLaterPOSIX)
+	s.OlderFirst = n.isListed(keyOf(purposeOlderFirst)) && s.ask(purposeOlderFirst)
 	s.ByFile = s.Sweep && s.BroadSweep && !s.Runtime1
 	n.crashPoints.byFile = s.ByFile
 	s.Control = s.ask(purposeControl)
@@ -144,6 +146,7 @@ func switchSpecs() []sim.Spec {
 		flag(purposeSweep, "sweep", sim.ClassTiming, "the seed aims at disk calls"),
 		flag(purposeLaterPOSIX, "later-posix", sim.ClassSetting, "the disks have the model posix after the start"),
 		flag(purposeFrequent, "frequent-snapshots", sim.ClassSetting, "raftsim changes the Raft library, so that snapshots are frequent"),
+		flag(purposeOlderFirst, "older-first", sim.ClassSetting, "the servers begin with the older release"),
 		flag(purposeNoPlaces, "no-places", sim.ClassTiming, "the servers do not report their places"),
 		flag(behaviour.PurposeFormed, "formed", sim.ClassTiming, "the faults wait until the cluster has formed"),
 		flag(seedflags.PurposeWindowWaits, "window-waits", sim.ClassTiming, "the window begins when the cluster has formed"),

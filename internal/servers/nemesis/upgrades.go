@@ -12,6 +12,13 @@ const (
 	upgradeBack    = 1
 )
 
+// purposeOlderFirst exchanges the two builds of a server whose key upgrade names an older release. A case needs a line
+// for that, because a run can fail before its upgrade, and its recorded case then has no upgrade.
+const purposeOlderFirst sim.Purpose = 175
+
+// IsOlderFirstLine reports whether a line is that one.
+func IsOlderFirstLine(d sim.Disturbance) bool { return d.Key.Purpose() == purposeOlderFirst }
+
 func upgradeFault() ownFault {
 	return ownFault{timing: slotsOfRun, noise: (*Nemesis).upgradeNoise, spec: sim.Spec{
 		Purpose: PurposeUpgrade, Name: "upgrade", Fault: true, Timed: true, Fields: sim.FieldOrdinal,
