@@ -81,6 +81,9 @@ func (c *covering) report(cmd *cobra.Command, system *cluster.System) error {
 		out = cmd.ErrOrStderr()
 	}
 	fmt.Fprintln(out)
+	if system.CoversUpgrade() {
+		fmt.Fprintln(out, "The coverage is that of the new build, which runs only after an upgrade.")
+	}
 	result.WriteGaps(out)
 	fmt.Fprintf(out, "\nall functions: go tool cover -func=%s\nall lines:     go tool cover -html=%[1]s\n", campaign.Quoted(c.profile))
 	return nil

@@ -31,3 +31,18 @@ func TestCover(t *testing.T) {
 	command(t, cli.ExitUsage, "run calm --cover cluster.toml", "is not a coverage profile")
 	command(t, cli.ExitUsage, "run calm --cover-packages sim/...", "needs --cover")
 }
+
+// The two folders have the same files with other lines.
+func TestCoverCountsOnlyTheNewBuild(t *testing.T) {
+	buildsServers(t)
+	t.Chdir(t.TempDir())
+	command(t, cli.ExitPass, "init cluster")
+	must(0, os.CopyFS("old", os.DirFS("sim")))
+	edit("sim/server/main.go", "func main() {", "func onlyInNew() { println() }\n\nfunc main() {\n\tonlyInNew()")
+	edit("cluster.toml", `dir = "sim"`, `dir = "old"`+"\nupgrade = { dir = 'sim' }")
+	out := command(t, cli.ExitPass, "run mixed --seed 8 --faults upgrade --cover cover.out", "that of the new build")
+	profile := string(must(os.ReadFile("cover.out")))
+	if strings.Contains(out, "onlyInNew") || strings.Contains(profile, "/old/") || !regexp.MustCompile(`/sim/server/main.go:.* 1\n`).MatchString(profile) {
+		t.Errorf("the profile is not that of the new build:\n%s\n%s", out, profile)
+	}
+}

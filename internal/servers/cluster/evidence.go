@@ -132,7 +132,7 @@ func (s *System) addUntestable(c *evidence.Counts) {
 // upgradeChanges reports whether the second build of a kind has another program than the first, or other arguments, variables or files.
 func (s *System) upgradeChanges(r *clusterfile.Role) bool {
 	first, second := s.binaries[r][0], s.binaries[r][1]
-	if cmp.Or(s.uncovered[r], first.Hash) != second.Hash {
+	if cmp.Or(s.uncovered[first], first.Hash) != cmp.Or(s.uncovered[second], second.Hash) {
 		return true
 	}
 	if first.Version == second.Version { // texts follow only the version

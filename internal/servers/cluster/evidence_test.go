@@ -50,7 +50,7 @@ func TestUpgradeToTheSameProgram(t *testing.T) {
 		if err != nil || f.Choose(choices) != nil {
 			t.Fatal("wrong flag", c.flag)
 		}
-		s.uncovered = map[*clusterfile.Role]string{f.Roles[0]: c.uncovered}
+		s.uncovered = map[*native.Binary]string{&a: c.uncovered}
 		s.binaries = map[*clusterfile.Role][]*native.Binary{f.Roles[0]: {&a, &c.second}, f.Roles[1]: {&a, &b}}
 		if got := gapsOf(s); !strings.HasPrefix(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%q %s, without coverage %q: got %q, want %q", c.keys, c.flag, c.uncovered, got, c.want)

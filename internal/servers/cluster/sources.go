@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/build"
-	"raftsim/internal/engine/coverage"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
 )
@@ -67,43 +66,6 @@ func (s *System) settleVersions() {
 		}
 	}
 	s.file.Choices = settled
-}
-
-// Cover makes Compile build the system under test with Go's coverage, but not its upgrade. packages has patterns of the
-// go command with commas, or is "" for the module under test.
-func (s *System) Cover(packages string) {
-	for _, r := range s.file.UnderTest() {
-		r.Builds[0].Cover, r.Builds[0].CoverPackages = true, packages
-	}
-}
-
-// hashUncovered builds each program that has coverage and an upgrade again, without coverage. Only that hash can equal the upgrade's.
-func (s *System) hashUncovered(ctx context.Context) error {
-	s.uncovered = map[*clusterfile.Role]string{}
-	for _, r := range s.file.UnderTest() {
-		source := r.Builds[0]
-		if !source.Cover || len(r.Builds) == 1 {
-			continue
-		}
-		source.Cover, source.CoverPackages = false, ""
-		b, err := s.compile(ctx, r.Name, withHooks(s.file, r, source))
-		if err != nil {
-			return fmt.Errorf("%s:%d: %s: %w", s.file.Path, r.Line, r.Name, err)
-		}
-		s.uncovered[r] = b.Hash
-	}
-	return nil
-}
-
-// Coverage returns what the runs have reached since Cover and Compile.
-func (s *System) Coverage() (*coverage.Result, error) {
-	var programs []*coverage.Program
-	for _, r := range s.file.UnderTest() {
-		for _, system := range s.compiledVariants() {
-			programs = append(programs, system.binaries[r][0].Coverage)
-		}
-	}
-	return coverage.Merge(programs)
 }
 
 // Inputs returns the file, and the local files and folders from which its programs are built.

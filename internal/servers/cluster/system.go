@@ -33,7 +33,7 @@ type System struct {
 	supplier     supplier                               // nil without a bundle
 	pathFlag     []string                               // see RememberPath
 	binaries     map[*clusterfile.Role][]*native.Binary // nil before Build
-	uncovered    map[*clusterfile.Role]string           // see hashUncovered
+	uncovered    map[*native.Binary]string              // see hashUncovered
 	bulkBinary   *native.Binary                         // nil if each bulk client is a process
 	stepBinaries map[*clusterfile.Step]*native.Binary
 	types        map[*clusterfile.Types]string // the files for the clients of gRPC
@@ -71,6 +71,9 @@ func (s *System) Compile(ctx context.Context) error {
 		return err
 	}
 	if err := s.describeTypes(ctx); err != nil {
+		return err
+	}
+	if err := s.moveCover(ctx); err != nil {
 		return err
 	}
 	if err := s.compilePrograms(ctx); err != nil {

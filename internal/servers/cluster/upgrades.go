@@ -32,7 +32,9 @@ func (s *System) DeferUpgrades() {
 }
 
 // isObserved reports whether a debugger or a coverage profile sees the runs.
-func (s *System) isObserved() bool { return s.stop != nil || s.file.UnderTest()[0].Builds[0].Cover }
+func (s *System) isObserved() bool {
+	return s.stop != nil || slices.ContainsFunc(s.file.Servers, isCovered)
+}
 
 // compileUpgrades returns a copy of the system with all builds. The other programs stay the same, even after an edit.
 func (s *System) compileUpgrades() (*System, error) {
