@@ -10,7 +10,7 @@ const (
 	Goroutine = "goroutine"
 	// BlockedWrite: a small send buffer does not take all of a write. Values: to, asked and moved (bytes).
 	BlockedWrite = "blocked-write"
-	// ShortRead: a read ends within a write, whose rest has not arrived. Values: from, asked and moved (bytes).
+	// ShortRead: a read ends within a write, whose rest has not arrived. Values: from, moved (bytes).
 	ShortRead = "short-read"
 )
 

@@ -95,6 +95,9 @@ func (s *System) Pack(ctx context.Context, w *bundle.Writer) error {
 	if err := p.add(ctx, s); err != nil {
 		return err
 	}
+	if err := p.addFirstCovered(ctx, s); err != nil {
+		return err
+	}
 	_, p.Flags = TakeFlag(s.Flags(), clusterfile.FlagRace) // Compile has settled their versions
 	for _, flags := range [][]string{p.Flags, s.Flags()} {
 		for _, covers := range []bool{false, p.Cover} {
@@ -107,6 +110,9 @@ func (s *System) Pack(ctx context.Context, w *bundle.Writer) error {
 				other.Cover(p.CoverPackages)
 			}
 			if err := p.add(ctx, other); err != nil {
+				return err
+			}
+			if err := p.addFirstCovered(ctx, other); err != nil {
 				return err
 			}
 		}
@@ -126,6 +132,10 @@ func (p *packer) add(ctx context.Context, s *System) error {
 		return nil
 	}
 	p.added[fmt.Sprint(keys)] = true
+	return p.compile(ctx, s)
+}
+
+func (p *packer) compile(ctx context.Context, s *System) error {
 	s.supplier = p
 	if err := s.Compile(ctx); err != nil {
 		return err
@@ -136,6 +146,20 @@ func (p *packer) add(ctx context.Context, s *System) error {
 		}
 	}
 	return nil
+}
+
+// addFirstCovered adds the builds that --cover needs if --faults permits no upgrade.
+func (p *packer) addFirstCovered(ctx context.Context, s *System) error {
+	if !s.CoversUpgrade() {
+		return nil
+	}
+	other, err := Open(p.Path, s.Flags())
+	if err != nil {
+		return err
+	}
+	other.Progress, other.file.Survives = s.Progress, nil
+	other.Cover(p.CoverPackages)
+	return p.compile(ctx, other)
 }
 
 func (p *packer) module(c *clusterfile.RequestClient) (string, error) {

@@ -22,13 +22,13 @@ func (n *node) shortfalls() sockets.ShortfallListener {
 // BlockedWrite implements sockets.ShortfallListener.
 func (n *node) BlockedWrite(s sockets.Shortfall) {
 	text := fmt.Sprintf("has a blocked write to %s (port %d): the send buffer of %d bytes is full, and takes %d of %s",
-		stage.NameOf(s.Peer), s.Port, s.FullBufferHas, s.Moved, sentences.Counted(s.Asked, "byte"))
+		stage.NameOf(s.Peer), s.Port, s.Buffer, s.Moved, sentences.Counted(s.Asked, "byte"))
 	n.world.note(n.Proc, kind.BlockedWrite, text, "to", s.Peer, "asked", s.Asked, "moved", s.Moved)
 }
 
 // ShortRead implements sockets.ShortfallListener.
 func (n *node) ShortRead(s sockets.Shortfall) {
-	text := fmt.Sprintf("has a short read from %s (port %d): it asks for %s and gets %d, because the rest of that write has not arrived",
-		stage.NameOf(s.Peer), s.Port, sentences.Counted(s.Asked, "byte"), s.Moved)
-	n.world.note(n.Proc, kind.ShortRead, text, "from", s.Peer, "asked", s.Asked, "moved", s.Moved)
+	text := fmt.Sprintf("has a short read from %s (port %d): it gets only %s, because the rest of that write has not arrived",
+		stage.NameOf(s.Peer), s.Port, sentences.Counted(s.Moved, "byte"))
+	n.world.note(n.Proc, kind.ShortRead, text, "from", s.Peer, "moved", s.Moved)
 }

@@ -28,10 +28,11 @@ type Split struct {
 
 // Shortfall is a call that has moved fewer bytes than the program asked for.
 type Shortfall struct {
-	Peer          sim.ProcID
-	Port          uint16 // that was dialled
-	Asked, Moved  int
-	FullBufferHas int // bytes; 0 for a read
+	Peer  sim.ProcID
+	Port  uint16 // that was dialled
+	Moved int    // bytes
+	// Only a write has the bytes that it has asked for, and the size of its buffer.
+	Asked, Buffer int
 }
 
 // ShortfallListener learns of the calls that a Split or Config.SendBuffer has cut short. It must not change the run.
@@ -100,14 +101,14 @@ func (t *tcp) noteWrite(asked, taken int) {
 	wasBlocked := t.isBlocked
 	t.isBlocked = t.grows && taken < asked
 	if l := t.stack.config.Shortfalls; l != nil && t.isBlocked && !wasBlocked {
-		l.BlockedWrite(Shortfall{Peer: t.machine, Port: t.dialledPort(), Asked: asked, Moved: taken, FullBufferHas: t.number(optionSendBuffer)})
+		l.BlockedWrite(Shortfall{Peer: t.machine, Port: t.dialledPort(), Asked: asked, Moved: taken, Buffer: t.number(optionSendBuffer)})
 	}
 }
 
-// noteRead is called after a read that has got data.
-func (t *tcp) noteRead(asked, got int) {
-	if l := t.stack.config.Shortfalls; l != nil && t.hasPart && got < asked {
-		l.ShortRead(Shortfall{Peer: t.machine, Port: t.dialledPort(), Asked: asked, Moved: got})
+// noteRead is called after a read that has got data. An engine may ask only for the bytes that Peek has shown it.
+func (t *tcp) noteRead(got int) {
+	if l := t.stack.config.Shortfalls; l != nil && t.hasPart && t.received.size() == 0 {
+		l.ShortRead(Shortfall{Peer: t.machine, Port: t.dialledPort(), Moved: got})
 	}
 }
 

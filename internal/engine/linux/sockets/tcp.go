@@ -196,7 +196,7 @@ func (t *tcp) receive(p []byte, peek bool) (n int, _ Address, _ bool, err linux.
 		err = linux.ENOTCONN
 	case t.received.size() > 0:
 		n = t.received.read(p, peek)
-		t.noteRead(len(p), n)
+		t.noteRead(n)
 		if t.state == stateOpen {
 			t.reopen()
 			t.stack.settle()
