@@ -1,10 +1,12 @@
 package campaign
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/scenarios"
 )
 
@@ -25,7 +27,7 @@ func TestTheSuggestedEntryCoversOneHarm(t *testing.T) {
 	wiped.Mark, wiped.Previous = "a write was lost after a disk replacement", restart.Identity()
 	suggested := strings.Join(KnownLines(restart.Identity()), "\n")
 	var k Known
-	if err := k.Parse(builtin(t), "k.toml", []byte(strings.Replace(suggested, "version = 2", "", 1)+"\n"+suggested)); err != nil {
+	if err := k.Parse(builtin(t), "k.toml", []byte(strings.Replace(suggested, fmt.Sprint("version = ", names.Version), "", 1)+"\n"+suggested)); err != nil {
 		t.Fatal(err)
 	}
 	old, exact := k.entries[0], k.entries[1]

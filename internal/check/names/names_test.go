@@ -21,15 +21,19 @@ func TestWhatAnEntryCovers(t *testing.T) {
 	withCause.MissingSync.Identity = missingSync
 	Rename(&split, Commit57fe1b96, "a write was lost after a failed sync and a power loss")
 	Rename(&renamed, CommitA7cda2a8, "another mark")
-	for entry, want := range map[Entry][4]bool{
-		{Rule: rule, Finding: afterLoss}:                    {true, true, true, true},
-		{Rule: rule, Finding: afterLoss, Exact: true}:       {true, true, true, true},
-		{Rule: rule, Finding: afterLoss, Version: Version}:  {true, false, false, false},
-		{Rule: RuleMissingSync, Finding: missingSync}:       {false, true, false, false},
-		{Rule: RuleMissingSync, Finding: missingSync + "2"}: {},
-		{Rule: RuleMissingSync}:                             {false, true, false, false},
-		{Rule: "DUR"}:                                       {},
+	for _, c := range []struct {
+		entry Entry
+		want  [4]bool
+	}{
+		{Entry{Rule: rule, Finding: afterLoss}, [4]bool{true, true, true, true}},
+		{Entry{Rule: rule, Finding: afterLoss, Exact: true}, [4]bool{true, true, true, true}},
+		{Entry{Rule: rule, Finding: afterLoss, Version: Version}, [4]bool{true, false, false, false}},
+		{Entry{Rule: RuleMissingSync, Finding: missingSync}, [4]bool{false, true, false, false}},
+		{Entry{Rule: RuleMissingSync, Finding: missingSync + "2"}, [4]bool{}},
+		{Entry{Rule: RuleMissingSync}, [4]bool{false, true, false, false}},
+		{Entry{Rule: "DUR"}, [4]bool{}},
 	} {
+		entry, want := c.entry, c.want
 		if got := [4]bool{entry.Covers(symptom), entry.Covers(withCause), entry.Covers(split), entry.Covers(renamed)}; got != want {
 			t.Errorf("%+v: got %v, want %v", entry, got, want)
 		}

@@ -16,7 +16,7 @@ func TestReleasedCasesKeepTheirSteps(t *testing.T) {
 	enterRoot(t)
 	server := must(buildSubject(t.Context(), must(allSuites()[0].load(t.Context()))))
 	var names []string
-	for _, commit := range []string{"57fe1b96", "a7cda2a8", "a2c235d3"} {
+	for _, commit := range []string{"57fe1b96", "a7cda2a8", "a2c235d3", "6242ed6b"} {
 		cases := must(filepath.Glob(filepath.Join(benchData, commit, "*.seed")))
 		if len(cases) == 0 {
 			t.Fatalf("the cases of %s are missing", commit)

@@ -6,7 +6,7 @@ package cluster
 //
 // Two rules keep other bugs from that name. The call must lack a sync (shown.lackSyncs). And a trial can pass by luck,
 // because the server goes another way after its restart. So both results must also hold in placebo trials, which go another
-// way on purpose.
+// way on purpose. A later failure of another kind gets the cause only if it also stays in a placebo trial.
 //
 // A further trial tells a bug of the recovery apart (recoverytrial.go). Then all calls with that name become durable, and the search begins again with what the run still shows.
 

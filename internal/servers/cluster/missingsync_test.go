@@ -87,11 +87,7 @@ func withBugs(t *testing.T, bugs string, lines ...string) trial {
 func withClient(t *testing.T, client, bugs string, lines ...string) trial {
 	t.Helper()
 	cat, c := caseWithBugs(t, client, bugs, lines...)
-	rec, res, err := scenarios.NewRunner(cat).Record(c, nil, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return trial{res, rec}
+	return recorded(t, cat, c)
 }
 
 func (r trial) findings() (all []string) {
@@ -198,29 +194,10 @@ func TestAnEntryCoversOneMissingSync(t *testing.T) {
 	}
 }
 
-func TestAnEntryCoversOnlyItsCallers(t *testing.T) {
-	one := withBugs(t, "rename", append(writesAndDeletes, lossOfPower)...)
-	two := withBugs(t, "rename two-callers", append(writesAndDeletes, lossOfPower)...)
-	verdict := func(listed, run trial) scenarios.Verdict {
-		var known campaign.Known
-		lines := names.EntryLines(lostRename, listed.Evidence.CallersOf(lostRename)...)
-		if err := known.Parse(nil, "known.toml", []byte(strings.Join(lines, "\n"))); err != nil {
-			t.Fatal(err)
-		}
-		res := *run.Result
-		known.Accept("mixed", &res, time.Now())
-		return res.Verdict
-	}
-	got := [...]scenarios.Verdict{verdict(one, one), verdict(two, one), verdict(two, two), verdict(one, two)}
-	if got != [...]scenarios.Verdict{scenarios.Pass, scenarios.Pass, scenarios.Pass, scenarios.Violation} {
-		t.Errorf("got %v", got)
-	}
-}
-
 func TestOnlyAnotherKnownSyncPermitsAFix(t *testing.T) {
 	cat, c := caseWithBugs(t, plainClient, "rename", append(writesAndDeletes, lossOfPower)...)
 	var known campaign.Known
-	if err := known.Parse(nil, "known.toml", []byte(strings.Join(names.EntryLines(lostRename), "\n"))); err != nil {
+	if err := known.Parse(nil, "known.toml", []byte(strings.Join(campaign.KnownLines(lostRename), "\n"))); err != nil {
 		t.Fatal(err)
 	}
 	for cause, isFixed := range map[string]bool{"": true, lostRename: false} {

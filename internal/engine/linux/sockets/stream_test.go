@@ -70,6 +70,13 @@ func (p *talker) readInto(space []byte) {
 	}
 }
 
+func splitInThirds(w Write, isBusy bool) Split {
+	if isBusy {
+		return Split{}
+	}
+	return Split{Bytes: 1 + w.Bytes/3, Pause: 3 * time.Millisecond}
+}
+
 func TestAStreamDeliversWhatWasWrittenUnderAllFaultsOfLinks(t *testing.T) {
 	const window = 10 * time.Second
 	text, space := make([]byte, 600_000), make([]byte, 100_000)
@@ -88,10 +95,18 @@ func TestAStreamDeliversWhatWasWrittenUnderAllFaultsOfLinks(t *testing.T) {
 			Noisy: true, Seed: rapid.Uint64().Draw(t, "seed"), Noise: noise.For, Window: window, Grace: window,
 			Network: network.Config{Hold: rapid.IntRange(0, 3).Draw(t, "hold")},
 		})
+		isHarsh := rapid.Bool().Draw(t, "harsh")
+		for _, s := range []*Stack{w.n1, w.n2} {
+			if isHarsh {
+				s.config.SendBuffer, s.config.QuickAcks, s.config.Split = SmallestSendBuffer, true, splitInThirds
+			}
+		}
 		l, k := w.listen(w.n2, "0.0.0.0:80", 8), w.dial(w.n1, "10.0.0.2:80")
 		sizes := rapid.SampledFrom([]int{100, 1, 3000, 100_000})
 		for _, k := range []*Socket{l, k} {
-			w.set(k, levelSocket, soSndBuf, int32(sizes.Draw(t, "send buffer")))
+			if !isHarsh {
+				w.set(k, levelSocket, soSndBuf, int32(sizes.Draw(t, "send buffer")))
+			}
 			w.set(k, levelSocket, soRcvBuf, int32(sizes.Draw(t, "receive buffer")))
 		}
 		lengths := rapid.SampledFrom([]int{20_000, 1, 500, 500_000})
