@@ -83,6 +83,8 @@ func (c *covering) report(cmd *cobra.Command, system *cluster.System) error {
 	fmt.Fprintln(out)
 	if system.CoversUpgrade() {
 		fmt.Fprintln(out, "The coverage is that of the new build, which runs only after an upgrade.")
+	} else if system.SkipsUpgrade() {
+		fmt.Fprintln(out, "The coverage is that of the first build, because the fault upgrade is not permitted.")
 	}
 	result.WriteGaps(out)
 	fmt.Fprintf(out, "\nall functions: go tool cover -func=%s\nall lines:     go tool cover -html=%[1]s\n", campaign.Quoted(c.profile))

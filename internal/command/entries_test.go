@@ -23,7 +23,7 @@ func paste(out string) {
 func TestAnEntryWithChecksumsIsGreenAndBroad(t *testing.T) {
 	buildsServers(t)
 	enterFilesOf(t, "6242ed6b")
-	out := simrun(t, cli.ExitPass, nightWithList+"2027-01-05", "known.toml:1 is broad", `callers = ["main.put < main.serve"]`)
+	out := simrun(t, cli.ExitPass, nightWithList+"2027-01-05", "known.toml:1 is broad", `callers = ["main.put < main.serve"]`, "does not sync its file")
 	simrun(t, cli.ExitPass, "report store", "broad entries, which can hide new bugs: known.toml:1")
 	paste(out)
 	if out := simrun(t, cli.ExitPass, nightWithList+"2027-01-06") + simrun(t, cli.ExitPass, "report store"); strings.Contains(out, "broad") {
@@ -53,7 +53,7 @@ func TestAnEntryOutlastsHarmlessEditsButNotANewHarm(t *testing.T) {
 		out = simrun(t, cli.ExitPass, nightWithList+night, "known.toml:1 has old names: main.put is now main.save", `callers = ["main.save < main.serve"]`)
 		simrun(t, cli.ExitPass, "report store", "main.put is now main.save")
 	}
-	if report := simrun(t, cli.ExitPass, "report store -v", `finding = "DUR/missing-sync: the write in main.save`); strings.Contains(report, "Fixed since") {
+	if report := simrun(t, cli.ExitPass, "report store -v"); strings.Contains(report, "not seen") || strings.Contains(report, "1 new") {
 		t.Error(report)
 	}
 	paste(out)

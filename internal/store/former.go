@@ -39,12 +39,17 @@ func (m *memory) pastOf(former formerName) *track {
 func (m *memory) formerNames(c *contents) map[string]formerName {
 	var all Tally
 	for _, p := range c.plans {
-		all.Add(&Tally{Former: p.Tally.Former, Formers: p.Tally.Formers, Before: p.Tally.Before})
+		all.Add(&Tally{Former: p.Tally.Former, Formers: p.Tally.Formers, Before: p.Tally.Before, Earlier: p.Tally.Earlier})
 	}
 	former := map[string]formerName{}
 	for _, identity := range slices.AppendSeq(slices.Collect(maps.Keys(all.Former)), maps.Keys(all.Before)) {
 		name, version := all.FormerOf(identity, func(name string, version int) bool { return m.pastOf(formerName{name, version}) != nil })
 		former[identity] = formerName{name, version}
+	}
+	for identity, earlier := range all.Earlier { // an edit has renamed a function of the finding
+		if at := slices.IndexFunc(earlier, func(name string) bool { return names.HasCallers(name) && m.tracks[name] != nil }); at >= 0 {
+			former[identity] = formerName{earlier[at], NewestNaming}
+		}
 	}
 	return former
 }

@@ -308,6 +308,11 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 			if e.Symptoms = linesOfList(value); e.Symptoms == "" {
 				return e, key, errors.New(`symptoms: must be a list as the campaign prints it, like ["a lost write"]`)
 			}
+			for _, symptom := range names.Lines(e.Symptoms) {
+				if err := names.CheckSymptom(symptom); err != nil {
+					return e, key, fmt.Errorf("symptoms: %w", err)
+				}
+			}
 		case "rate":
 			hits, runs, _ := strings.Cut(strings.ReplaceAll(text, " ", ""), "/")
 			e.Rate.Num, _ = strconv.ParseUint(hits, 10, 64) // 0 is refused

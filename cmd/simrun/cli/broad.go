@@ -48,7 +48,11 @@ func exactEntries(s *campaign.Summary, entry int) (all []string) {
 		return nil
 	}
 	for _, f := range hidden {
-		all = append(all, strings.Join(names.EntryLines(f.Identity, limitsOf(s, f.Identity)), "\n"))
+		lines := names.EntryLines(f.Identity, limitsOf(s, f.Identity))
+		if !hidesOthers(u, hidden) {
+			lines = replacement(u, f.Identity, limitsOf(s, f.Identity))
+		}
+		all = append(all, strings.Join(lines, "\n"))
 	}
 	return all
 }

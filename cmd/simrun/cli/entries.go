@@ -24,12 +24,17 @@ func (a *app) writeKnownLines(w io.Writer, s *campaign.Summary, stored *storedCa
 		if stored != nil {
 			seen = seen.With(stored.Limits(f.Identity))
 		}
+		limits := seen.With(limitsOf(s, f.Identity))
+		lines := a.messages.knownLines(f.Identity, limits)
 		for _, u := range s.Known {
 			if advice := a.adviceOnEntry(s, u, f.Identity, seen); advice != "" {
 				wrap(w, "  # ", "  # ", advice)
+				lines = replacement(u, f.Identity, limits)
+			} else if u.Finding != f.Identity && u.Named().HasSameCall(f.Identity, seen) {
+				wrap(w, "  # ", "  # ", u.Place+" has the same call, but this finding has other callers.")
 			}
 		}
-		fmt.Fprintf(w, "  %s\n", strings.Join(a.messages.knownLines(f.Identity, seen.With(limitsOf(s, f.Identity))), "\n  "))
+		fmt.Fprintf(w, "  %s\n", strings.Join(lines, "\n  "))
 	}
 	if stored == nil {
 		return
@@ -38,6 +43,13 @@ func (a *app) writeKnownLines(w io.Writer, s *campaign.Summary, stored *storedCa
 		wrap(w, "", "  ", e.RenameNote())
 		fmt.Fprintf(w, "  %s\n", strings.Join(e.Lines(), "\n  "))
 	}
+}
+
+// replacement returns an entry for a finding, with the reason and the conditions of the one that it replaces.
+func replacement(u campaign.KnownUse, identity string, limits names.Limits) []string {
+	u.Finding = identity
+	u.Symptoms, u.Stacks = strings.Join(limits.Symptoms, "\n"), strings.Join(limits.Callers, "\n")
+	return night.EntryOf(u.KnownEntry).Lines()
 }
 
 // adviceOnEntry says why an entry does not cover a finding that it may be meant for, or returns "".

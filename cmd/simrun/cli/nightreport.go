@@ -109,7 +109,8 @@ func (n *storedCampaign) hiddenNotes(s *campaign.Summary) (notes []string) {
 	}
 	hidden := func(identity, place string) {
 		note := fmt.Sprintf("%s, but %s hides it: %s", n.state(identity), place, sim.Printable(identity))
-		if n.state(identity) != string(store.Known) && !slices.Contains(notes, note) {
+		isNamed := slices.ContainsFunc(s.Known, func(u campaign.KnownUse) bool { return u.Place == place && u.Stacks != "" })
+		if n.state(identity) != string(store.Known) && !isNamed && !slices.Contains(notes, note) {
 			notes = append(notes, note)
 		}
 	}

@@ -56,6 +56,13 @@ func (e Entry) Covers(v checker.Violation) bool {
 	return (isNamed || !e.Exact && e.hasFirstName(v)) && IsAbout(e.Rule, v.Signature())
 }
 
+// HasSameCall reports whether an entry lists a stack that begins like one of another finding of its kind.
+func (e Entry) HasSameCall(name string, seen Limits) bool {
+	return withoutFunctions(e.Finding) == withoutFunctions(name) && slices.ContainsFunc(stacksIn(e.Callers), func(listed Stack) bool {
+		return slices.ContainsFunc(stacksIn(seen.Callers), func(s Stack) bool { return s[0] == listed[0] })
+	})
+}
+
 // withoutFunctions returns the start of a name that HasCallers: "DUR/missing-sync: the write".
 func withoutFunctions(name string) string {
 	name, _, _ = strings.Cut(name, " in ")

@@ -4,6 +4,7 @@ package names
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -60,6 +61,22 @@ func (l Limits) News(seen Limits) string {
 	return strings.Join(parts, ", and ")
 }
 
+// These are the symptoms that do not begin with a rule.
+const (
+	lostWriteSymptom = "a lost write"
+	wrongValue       = "a wrong value"
+	lossOfLiveness   = "a loss of liveness"
+)
+
+// CheckSymptom returns an error if Symptom can never return a text.
+func CheckSymptom(text string) error {
+	code, _, _ := strings.Cut(text, "/")
+	if _, isRule := checker.ParseProperty(code); isRule || slices.Contains([]string{lostWriteSymptom, wrongValue, lossOfLiveness}, text) {
+		return nil
+	}
+	return fmt.Errorf("%q is unknown: must be %q, %q, %q, or the name of a finding as the campaign prints it", text, lostWriteSymptom, wrongValue, lossOfLiveness)
+}
+
 // Symptom names the kind of harm that a violation shows. It leaves out what varies between the seeds of one missing sync: which
 // operation notices a lost write, and which deadline a stopped cluster misses first.
 func Symptom(v checker.Violation) string {
@@ -69,11 +86,11 @@ func Symptom(v checker.Violation) string {
 	case IsOfLocks(v.Identity()), v.Rule == "own-judge":
 		return Listed(v.Identity())
 	case v.Property == checker.Liveness, v.Property == checker.Bound:
-		return "a loss of liveness"
+		return lossOfLiveness
 	case v.Harm.WrongValue:
-		return "a wrong value"
+		return wrongValue
 	case v.Harm.MissesWrite, v.Harm.LostWrite, v.Rule == "write-lost":
-		return "a lost write"
+		return lostWriteSymptom
 	}
 	return Listed(v.Signature())
 }

@@ -138,7 +138,9 @@ func (f *Finding) card(open bool) Card {
 			c.Explanation = append(c.Explanation, "... (the command explain prints the rest)")
 		}
 	}
-	if (f.Entry == nil || f.hidden()) && len(f.Identity) <= longestLine {
+	if f.Entry != nil && f.Entry.Renamed != "" {
+		c.KnownLines = f.Entry.Lines()
+	} else if (f.Entry == nil || f.hidden()) && len(f.Identity) <= longestLine {
 		for _, text := range names.EntryLines(f.Identity, f.Limits) {
 			c.KnownLines = append(c.KnownLines, sim.Printable(text))
 		}

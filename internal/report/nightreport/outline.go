@@ -283,9 +283,7 @@ func (r *Report) entryLines() (all []Line) {
 			l.Text += " It also covers other findings through their older name, unless you add exact = true."
 		}
 		if e.Renamed != "" {
-			l.Warn = true
-			l.Text += " " + line("%s", e.RenameNote())
-			l.Parts = e.Lines()
+			l.Text += line(" The file has old names: %s.", e.Renamed)
 		} else if e.Broad && !hidesOthers {
 			l.Text += " It is broad, and can hide new bugs. The campaign prints a narrower entry."
 		} else if e.Broad {

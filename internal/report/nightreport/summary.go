@@ -58,8 +58,8 @@ func (r *Report) Summary(o *Outline, verbose bool, fold func(campaign.Command) s
 		}
 	}
 	for _, e := range r.Entries {
-		if e.Renamed != "" && !verbose {
-			s.Warnings = append(s.Warnings, line("%s has old names: %s (-v prints the changed entry)", e.Place, e.Renamed))
+		if e.Renamed != "" {
+			s.Warnings = append(s.Warnings, line("%s has old names: %s (the campaign prints the changed entry)", e.Place, e.Renamed))
 		}
 	}
 	if broad := r.broadEntries(); len(broad) > 0 && !verbose {

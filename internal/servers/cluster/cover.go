@@ -30,6 +30,11 @@ func (s *System) CoversUpgrade() bool {
 	return slices.ContainsFunc(s.file.Servers, func(r *clusterfile.Role) bool { return len(r.Builds) > 1 && r.Builds[1].Cover })
 }
 
+// SkipsUpgrade reports whether the file has a second build that no run may start.
+func (s *System) SkipsUpgrade() bool {
+	return s.file.Upgrades() && !slices.Contains(s.file.Survives, "upgrade")
+}
+
 // moveCover moves the coverage to the builds of the upgrade, if they are under test. Only a compiled first build tells its version.
 func (s *System) moveCover(ctx context.Context) error {
 	kinds := s.file.UnderTest()

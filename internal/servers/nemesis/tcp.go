@@ -97,7 +97,7 @@ func checkTCP(d sim.Disturbance) error {
 	switch s := d.Key.Subject(); {
 	case d.Value.Calm():
 	case d.Key.Purpose() == PurposeSendBuffer && (d.Value.N < sockets.SmallestSendBuffer || d.Value.N > largestSendBuffer):
-		return fmt.Errorf("%d: must be %d to %d bytes", d.Value.N, sockets.SmallestSendBuffer, largestSendBuffer)
+		return fmt.Errorf("send-buffer = %d: must be %d to %d bytes", d.Value.N, sockets.SmallestSendBuffer, largestSendBuffer)
 	case d.Key.Purpose() == PurposeShort && (s.B > stage.ClientBase || s.A == s.B):
 		return fmt.Errorf("%s: the receiver of short must be a server, and not the sender", stage.NameOf(s.B))
 	}
@@ -120,7 +120,8 @@ func (f splitFormat) Parse(text string) (sim.Value, error) {
 	if text == "calm" {
 		return sim.Value{}, nil
 	}
-	count, length, _ := strings.Cut(strings.Join(strings.Fields(text), " "), " bytes for ")
+	plural := strings.Replace(strings.Join(strings.Fields(text), " "), " byte ", " bytes ", 1)
+	count, length, _ := strings.Cut(plural, " bytes for ")
 	bytes, countErr := strconv.ParseInt(count, 10, 32)
 	pause, pauseErr := time.ParseDuration(length)
 	if cmp.Or(countErr, pauseErr) != nil || bytes <= 0 || pause <= 0 {

@@ -37,12 +37,13 @@ func planOf(c *campaign.Config, o *Options) (store.Plan, error) {
 		Inconclusive: store.Fraction{Num: o.Inconclusive.Num, Den: max(o.Inconclusive.Den, 1)},
 	}
 	for _, e := range c.Known.Entries() {
-		p.Known = append(p.Known, entryOf(e))
+		p.Known = append(p.Known, EntryOf(e))
 	}
 	return p, err
 }
 
-func entryOf(e campaign.KnownEntry) store.Entry {
+// EntryOf returns a known entry as a store has it.
+func EntryOf(e campaign.KnownEntry) store.Entry {
 	entry := store.Entry{
 		Place: e.Place, Rule: e.Rule, Finding: e.Finding, Scenario: e.Scenario, Detail: e.Detail, With: e.With, Reason: e.Reason,
 		Callers: e.Callers, Symptoms: e.Symptoms, Stacks: e.Stacks,

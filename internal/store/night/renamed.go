@@ -35,7 +35,8 @@ func (s *Shard) followRenames() {
 	for i, e := range s.config.Known.Entries() {
 		gone := Gone(s.config.Catalogue, e.Named())
 		for _, c := range cases {
-			if len(gone) == 0 || c.Identity != e.Finding {
+			hasFollowed := c.Known == e.Place && !s.isListed(c.Identity) // an earlier night has stored it under the new name
+			if len(gone) == 0 || c.Identity != e.Finding && !hasFollowed {
 				continue
 			}
 			if _, isReplayed := shown[c.ID]; !isReplayed {
@@ -46,6 +47,10 @@ func (s *Shard) followRenames() {
 			}
 		}
 	}
+}
+
+func (s *Shard) isListed(identity string) bool {
+	return slices.ContainsFunc(s.plan.Known, func(e store.Entry) bool { return e.Finding == identity })
 }
 
 // violationsOf returns nil if the case cannot run.
@@ -68,7 +73,7 @@ func (s *Shard) follow(at int, e campaign.KnownEntry, gone []string, violations 
 		if change == "" {
 			continue
 		}
-		s.plan.Known[at] = entryOf(s.config.Known.Rename(at, changed))
+		s.plan.Known[at] = EntryOf(s.config.Known.Rename(at, changed))
 		s.plan.Known[at].Renamed = change
 		s.noteEarlier(changed.Finding, e.Finding)
 		return true
