@@ -475,12 +475,11 @@ func (e *KnownEntry) Named() names.Entry {
 	return names.Entry{Rule: e.Rule, Finding: e.Finding, Exact: e.Exact, Version: e.Version, Limits: limits, Checksums: e.Callers}
 }
 
-// Rename gives new names to the entry at a position of Entries, and returns it. It is for the other packages of raftsim.
-func (k *Known) Rename(at int, to names.Entry) KnownEntry {
+// Rename gives new names to the entry at a position of Entries. It is for the other packages of raftsim.
+func (k *Known) Rename(at int, to names.Entry) {
 	e := &k.entries[at]
 	e.Finding, e.Version = to.Finding, to.Version
 	e.Symptoms, e.Stacks = strings.Join(to.Symptoms, "\n"), strings.Join(to.Callers, "\n")
-	return *e
 }
 
 // follows reports whether one of these known violations allows the entry to apply. See With.

@@ -13,12 +13,14 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/command/subject"
+	"raftsim/internal/store/night"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 
 type campaignFlags struct {
+	renames         []night.Rename
 	seeds           string
 	shard           string
 	time            time.Duration
@@ -207,6 +209,11 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 	a.useReporter(ctx, f, show)
 	if a.isBrief() {
 		a.onlyAnnounce(f, show)
+	}
+	if f.store.dir != "" {
+		done := a.busy(firstSilence, "comparing the known entries with the stored cases")
+		f.renames = night.FollowRenames(ctx, &f.config, f.store.dir)
+		done()
 	}
 	f.setup = a.checkSetup(ctx, f, show)
 	f.control = a.runControl(ctx, f)

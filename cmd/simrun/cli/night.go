@@ -72,7 +72,7 @@ func (a *app) openNight(ctx context.Context, f *campaignFlags, pages *pager, sho
 	o := night.Options{
 		Dir: f.store.dir, Night: f.store.night, Now: time.Now(), Build: f.store.build, Environment: a.builds.Environment, Every: f.store.every,
 		Random: strings.EqualFold(f.seeds, campaign.RandomSeed), Inconclusive: f.share, Similar: similarRuns, Hints: a.portableHints,
-		Tested: a.tested(f.config.Scenarios...), Control: f.control,
+		Tested: a.tested(f.config.Scenarios...), Control: f.control, Renames: f.renames,
 	}
 	if f.setup != nil {
 		o.Setup = map[string]string{f.setup.Identity: strings.Join(f.setup.Advice, "; ")}
@@ -87,9 +87,7 @@ func (a *app) openNight(ctx context.Context, f *campaignFlags, pages *pager, sho
 	if !a.json() {
 		f.config.KeepRuns = 0 // they would be half of each checkpoint
 	}
-	opened := a.busy(firstSilence, "opening the store, and comparing its cases with the known entries")
 	shard, err := night.Open(ctx, &f.config, o)
-	opened()
 	if err != nil {
 		return nil, storeFailure(err)
 	}

@@ -12,17 +12,21 @@ import (
 )
 
 // Stack has the functions outside the standard libraries, the innermost first. "main.serve#2" is the second call of the
-// same callee in main.serve.
+// same callee in main.serve, and "main.main.func#2" the second one in the closures of main.main. A closure keeps the number that the
+// compiler has given it only if its call is indirect.
 type Stack []string
 
 const calledBySign = " < "
 
 // StackOf leaves out the repetitions of a recursion.
-func StackOf(frames []Frame) (s Stack) {
+func StackOf(frames []Frame, p Program) (s Stack) {
 	for _, f := range frames {
-		name := Listed(f.name())
-		if f.EarlierCalls > 0 {
-			name += fmt.Sprint("#", f.EarlierCalls+1)
+		name := nameIn(p, f.Function)
+		if f.Call > 0 && baseOf(name) != name {
+			name = baseOf(name) + closureSign
+		}
+		if f.Call > 1 {
+			name += fmt.Sprint("#", f.Call)
 		}
 		if !slices.Contains(s, name) {
 			s = append(s, name)
@@ -31,14 +35,7 @@ func StackOf(frames []Frame) (s Stack) {
 	return s
 }
 
-// StackOfFunctions is StackOf for the full names in a traceback.
-func StackOfFunctions(functions []string) Stack {
-	var frames []Frame
-	for _, full := range functions {
-		frames = append(frames, frameOf(full))
-	}
-	return StackOf(frames)
-}
+const closureSign = ".func"
 
 // String returns a text like "main.store < main.put".
 func (s Stack) String() string { return strings.Join(s, calledBySign) }
@@ -58,18 +55,34 @@ type Program interface {
 	Callees(function string) []string
 }
 
-// functionsLike returns the full names of the function in an element of a Stack, or of the one around it, and of its closures.
-func functionsLike(p Program, element string) []string {
-	base := baseOf(element)
-	return slices.DeleteFunc(p.FunctionNames(lastWord(base)), func(full string) bool { return baseOf(shortName(full)) != base })
+// splitFunction returns "x.org/" and "a.DB.put" for "x.org/a.(*DB).put".
+func splitFunction(full string) (folder, name string) {
+	slash := strings.LastIndexByte(strings.Split(full, "[")[0], '/') + 1
+	pkg, _, _ := strings.Cut(full[slash:], ".")
+	name = Frame{Package: full[:slash] + pkg, Function: full}.name()
+	pkg = strings.ReplaceAll(pkg, "-", "_")
+	return full[:slash], Listed(pkg + "." + strings.TrimPrefix(name, pkg+"."))
 }
 
-func shortName(full string) string { return Listed(frameOf(full).name()) }
+// nameIn returns the name of a function with its package. It has the whole import path if another package has the same name.
+func nameIn(p Program, full string) string {
+	folder, name := splitFunction(full)
+	for _, twin := range functionsLike(p, name) {
+		if other, _ := splitFunction(twin); other != folder {
+			return folder + name
+		}
+	}
+	return name
+}
 
-func frameOf(full string) Frame {
-	slash := strings.LastIndexByte(strings.Split(full, "[")[0], '/') + 1
-	dot := max(0, strings.IndexByte(full[slash:], '.'))
-	return Frame{Package: full[:slash+dot], Function: full}
+// functionsLike returns the full names of the function in an element of a Stack or in the name of a finding, and of its closures.
+func functionsLike(p Program, element string) []string {
+	base := baseOf(element)
+	return slices.DeleteFunc(p.FunctionNames(lastWord(base)), func(full string) bool {
+		folder, name := splitFunction(full)
+		_, method, _ := strings.Cut(baseOf(name), ".")
+		return !slices.Contains([]string{folder + baseOf(name), baseOf(name), method}, base)
+	})
 }
 
 // functionOf returns an element of a Stack without the number of its call.
@@ -81,7 +94,7 @@ func functionOf(element string) string {
 // baseOf returns the function of an element, or the one around its closure.
 func baseOf(element string) string {
 	function := functionOf(element)
-	if around, isClosure := strings.CutSuffix(strings.TrimRight(function, "0123456789"), ".func"); isClosure {
+	if around, isClosure := strings.CutSuffix(strings.TrimRight(function, "0123456789"), closureSign); isClosure {
 		return around
 	}
 	return function
@@ -90,22 +103,62 @@ func baseOf(element string) string {
 func lastWord(function string) string { return function[strings.LastIndexByte(function, '.')+1:] }
 
 // OtherPaths returns the paths that a program has beside a stack, and that it could be mistaken for: a caller also calls an
-// inner function directly, or another closure has the same call.
+// inner function directly, or has the same call both inside and outside a closure.
 func (s Stack) OtherPaths(p Program) (others []Stack) {
 	for outer := 1; outer < len(s); outer++ {
 		for _, full := range functionsLike(p, s[outer]) {
-			caller := shortName(full)
-			isSame := caller == functionOf(s[outer])
 			for _, callee := range p.Callees(full) {
-				inner := slices.IndexFunc(s[:outer], func(element string) bool { return functionOf(element) == shortName(callee) })
-				isOwnCall := isSame && inner == outer-1
-				if inner >= 0 && !isOwnCall {
-					others = append(others, slices.Concat(s[:inner+1], Stack{caller}, s[outer+1:]))
+				inner := slices.IndexFunc(s[:outer], func(element string) bool { return isNamed(element, callee) })
+				if inner < 0 {
+					continue
+				}
+				caller := StackOf([]Frame{{Function: full, Call: 1}}, p)
+				isOwnCall := inner == outer-1 && caller[0] == functionOf(s[outer])
+				if !isOwnCall {
+					others = append(others, slices.Concat(s[:inner+1], caller, s[outer+1:]))
 				}
 			}
 		}
 	}
 	return others
+}
+
+func isNamed(element, full string) bool {
+	folder, name := splitFunction(full)
+	return functionOf(element) == name || functionOf(element) == folder+name
+}
+
+// Lookalikes returns the paths that could cover a stack of a deadlock, although they differ between its locks. A deadlock shows
+// only its own stacks, so nothing else tells a wrapper there from a second path.
+func (s Stack) Lookalikes(deadlock []Stack, p Program) (others []Stack) {
+	fork := s.forkIn(deadlock)
+	for at := 0; at <= fork && at < len(s); at++ {
+		if 0 < at && at < fork {
+			others = append(others, slices.Concat(s[:at], s[at+1:]))
+		}
+		function := functionOf(s[at])
+		if isNumbered := function != baseOf(function) && function != baseOf(function)+closureSign; isNumbered {
+			for _, sibling := range functionsLike(p, function) {
+				others = append(others, slices.Concat(s[:at], Stack{nameIn(p, sibling)}, s[at+1:]))
+			}
+		}
+	}
+	return others
+}
+
+// forkIn returns the position of the innermost function from which on another stack has the same callers, or the last position.
+func (s Stack) forkIn(all []Stack) int {
+	shared := 1
+	for _, other := range all {
+		count := 0
+		for count < min(len(s), len(other)) && functionOf(s[len(s)-1-count]) == functionOf(other[len(other)-1-count]) {
+			count++
+		}
+		if !slices.Equal(s, other) {
+			shared = max(shared, count)
+		}
+	}
+	return len(s) - shared
 }
 
 // These are the costs of the edits that turn a listed stack into another one.
@@ -136,12 +189,19 @@ func (s Stack) distanceTo(other Stack) (cost int, isNear bool) {
 	return cost + removed*costOfRemoval, removed == 0 || !hasWrapper
 }
 
-// differInClosure reports whether two elements differ only in the names that the compiler has given to their closures. Such a
-// name has a number, and can begin with a function into which the closure was inlined.
+// differInClosure reports whether two elements are one function, or closures of it. The name of a closure can begin with a
+// function into which it was inlined.
 func differInClosure(a, b string) bool {
 	areClosures := baseOf(a) != functionOf(a) && baseOf(b) != functionOf(b)
 	haveSameCall := strings.TrimPrefix(a, functionOf(a)) == strings.TrimPrefix(b, functionOf(b))
-	return areClosures && haveSameCall && lastWord(baseOf(a)) == lastWord(baseOf(b))
+	return haveSameCall && (baseOf(a) == baseOf(b) || areClosures && isInlinedCopy(baseOf(a), baseOf(b)))
+}
+
+// isInlinedCopy is true for "a.counted" and "a.Run.counted", in any order.
+func isInlinedCopy(a, b string) bool {
+	pkgA, restA, _ := strings.Cut(a, ".")
+	pkgB, restB, _ := strings.Cut(b, ".")
+	return pkgA == pkgB && (restA == lastWord(restB) || restB == lastWord(restA))
 }
 
 // closestIn returns the one path that is nearer to a listed stack than all others, or nil.

@@ -19,6 +19,7 @@ func TestAListedStackCoversOnlyTheClosestPath(t *testing.T) {
 		{"a.write < a.put < a.timed < a.main.func1", "", true},
 		{"a.write < a.put < a.main.func2", "", true},
 		{"a.write < a.put", "", true},
+		{"a.write < a.put.func < a.main.func1", "", true},
 		{"a.write < a.put < a.batch < a.main.func1", listed, false},
 		{"a.write < a.put < a.main.func2", listed, false},
 		{listed + " < a.one", listed + " < a.two", false},
@@ -50,9 +51,20 @@ func (p program) FunctionNames(word string) (all []string) {
 func TestTheCodeShowsOtherPaths(t *testing.T) {
 	const put = "x.org/a.(*DB).put"
 	p := program{put: nil, "x.org/a.batch": {put}, "x.org/a.serve.func1": {put, "x.org/a.batch"}, "x.org/a.serve.func2": {"x.org/a.batch"}}
-	got := JoinStacks("", Stack{"DB.put", "a.batch", "a.serve.func1"}.OtherPaths(p)...)
-	if want := "DB.put < a.batch < a.serve.func2\nDB.put < a.serve.func1"; got != want {
+	got := JoinStacks("", Stack{"a.DB.put", "a.batch", "a.serve.func"}.OtherPaths(p)...)
+	if want := "a.DB.put < a.serve.func"; got != want {
 		t.Errorf("got:\n%s", got)
+	}
+}
+
+func TestAStackTellsPackagesAndCallsApart(t *testing.T) {
+	p := program{"x.org/users.(*Store).Save": nil, "x.org/one/log.Append": nil, "x.org/two/log.Append": nil}
+	got := StackOf([]Frame{
+		{Function: "x.org/one/log.Append", Call: 1}, {Function: "x.org/users.(*Store).Save", Call: 2},
+		{Function: "main.main.func3", Call: 2}, {Function: "main.logged.func1"},
+	}, p)
+	if want := "x.org/one/log.Append < users.Store.Save#2 < main.main.func#2 < main.logged.func1"; got.String() != want {
+		t.Errorf("got %s", got)
 	}
 }
 

@@ -103,8 +103,9 @@ func sortedList(words []string) string {
 type Frame struct {
 	Package  string
 	Function string // with its import path
-	// EarlierCalls counts the lines before it in that function which call the same callee. It is 0 if that is unknown.
-	EarlierCalls int
+	// Call is 1 plus the number of the earlier lines that call the same callee, in that function or in its other closures. It is 0
+	// for an indirect call.
+	Call int
 }
 
 // DiskCall is a call that has changed a file or a name.
@@ -193,7 +194,7 @@ func Cause(v checker.Violation) string {
 	m := v.MissingSync
 	if m.IsRecovery {
 		return sim.Printable(fmt.Sprintf("The server cannot recover from the state of %s before the %s%s. The power loss of n%d at %v undoes that call. "+
-			"No sync can fix this, because the run fails in the same way if n%[4]d is killed just before the call.",
+			"A sync alone cannot fix this, because the run fails in the same way if n%[4]d is killed just before the call.",
 			m.Path, m.Call, prefixed(" in ", m.Stack), m.Node, sim.Time(m.At)))
 	}
 	if m.Identity == "" {
@@ -206,7 +207,7 @@ func Cause(v checker.Violation) string {
 // BriefCause is Cause without the experiment. The sync can belong to any function of the stack.
 func BriefCause(m checker.MissingSync) string {
 	if m.IsRecovery {
-		return sim.Printable(fmt.Sprintf("the server cannot recover from the state of %s before the %s%s; a kill at that point has the same effect, so no sync can fix this",
+		return sim.Printable(fmt.Sprintf("the server cannot recover from the state of %s before the %s%s; a kill at that point has the same effect, so a sync alone cannot fix this",
 			m.Path, m.Call, prefixed(" in ", m.Stack)))
 	}
 	if m.Identity == "" {

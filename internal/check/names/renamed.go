@@ -106,6 +106,10 @@ func (r renames) in(text string) string {
 func (r renames) String() string {
 	var parts []string
 	for _, old := range slices.Sorted(maps.Keys(r)) {
+		isShortForm := slices.ContainsFunc(slices.Collect(maps.Keys(r)), func(long string) bool { return strings.HasSuffix(long, "."+old) })
+		if isShortForm { // the name of a finding has no package before a method
+			continue
+		}
 		if r[old] == "" {
 			parts = append(parts, old+" is gone")
 		} else {

@@ -2,6 +2,7 @@ package dump
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 
 	"raftsim/internal/crash/panicstack"
@@ -74,14 +75,17 @@ func (s Stack) Caller() string {
 	return ""
 }
 
-// OwnFunctions returns the full names of the functions outside the standard library.
-func (s Stack) OwnFunctions() (all []string) {
-	for _, f := range s {
-		if f.isOwn() && !wrapper.MatchString(f.Function) {
-			all = append(all, f.Function)
+// OwnCalls yields each frame outside the standard library, with the function that it has called, or "".
+func (s Stack) OwnCalls() iter.Seq2[Frame, string] {
+	return func(yield func(Frame, string) bool) {
+		callee := ""
+		for _, f := range s {
+			if f.isOwn() && !wrapper.MatchString(f.Function) && !yield(f, callee) {
+				return
+			}
+			callee = f.Function
 		}
 	}
-	return all
 }
 
 // NameWithClosure is like Name: "main.main.func2".

@@ -83,10 +83,10 @@ func (s *Stack) Named() []Call {
 // Binary returns the program of the stack.
 func (s *Stack) Binary() *Binary { return s.binary }
 
-// EarlierCalls is symbols.Table.EarlierCalls for one of the Calls.
-func (s *Stack) EarlierCalls(c Call) (count int) {
-	s.binary.withSymbols(func(t *symbols.Table) { count = t.EarlierCalls(c.Frame) })
-	return count
+// CallNumber is symbols.Table.CallNumber for one of the Calls.
+func (s *Stack) CallNumber(c Call) (number int) {
+	s.binary.withSymbols(func(t *symbols.Table) { number = t.CallNumber(c.Frame) })
+	return number
 }
 
 // Checksum is that of the known entries of commit 6242ed6b, or "" if no frame is Named. It outlasts new lines, and the depth of a recursion.

@@ -16,6 +16,12 @@ func (b *Binary) Callees(function string) (all []string) {
 	return all
 }
 
+// CallNumberAt is symbols.Table.CallNumberAt.
+func (b *Binary) CallNumberAt(function string, line int, callee string) (number int) {
+	b.withSymbols(func(t *symbols.Table) { number = t.CallNumberAt(function, line, callee) })
+	return number
+}
+
 func (b *Binary) withSymbols(use func(*symbols.Table)) {
 	ps := placesOf(b)
 	ps.mu.Lock()

@@ -84,20 +84,7 @@ func (t *Table) Key(f Frame) string {
 	if f.IsC() { // its key outlasts only edits of other functions
 		return fmt.Sprintln(f.Function, f.Offset)
 	}
-	caller, callee := t.keysOf(f)
-	return fmt.Sprintln(caller, callee, t.EarlierCalls(f))
-}
-
-func (t *Table) keysOf(f Frame) (caller, callee string) {
-	return t.keyOf(f.body), t.calleeKey(f.body, call{line: int32(f.Line), callee: f.callee})
-}
-
-// EarlierCalls counts the earlier calls of the same callee in the function of a frame. It is 0 for an indirect call.
-func (t *Table) EarlierCalls(f Frame) int {
-	if f.IsC() {
-		return t.earlierCallsInC(f)
-	}
-	caller, callee := t.keysOf(f)
+	caller, callee := t.keyOf(f.body), t.calleeKey(f.body, call{line: int32(f.Line), callee: f.callee})
 	var earlier []int32
 	for _, b := range t.relatives(f.body) {
 		if t.keyOf(b) != caller {
@@ -110,7 +97,43 @@ func (t *Table) EarlierCalls(f Frame) int {
 		}
 	}
 	slices.Sort(earlier)
-	return len(slices.Compact(earlier))
+	return fmt.Sprintln(caller, callee, len(slices.Compact(earlier)))
+}
+
+// CallNumber returns 1 plus the number of the earlier lines that call the same callee, in the function of a frame or in its
+// other closures. It returns 0 for an indirect call in Go.
+func (t *Table) CallNumber(f Frame) int {
+	if f.IsC() {
+		return 1 + t.EarlierCalls(f)
+	}
+	callee := withoutTypes(stem(f.callee.name))
+	var lines []int32
+	for _, b := range t.relatives(f.body) {
+		for _, c := range t.callsOf(b.of) {
+			if c.from == b.number && withoutTypes(stem(c.callee.name)) == callee {
+				lines = append(lines, c.line)
+			}
+		}
+	}
+	slices.Sort(lines)
+	return 1 + slices.Index(slices.Compact(lines), int32(f.Line))
+}
+
+// CallNumberAt is CallNumber for a frame of a traceback. A function that is only inlined has at most one call of any weight.
+func (t *Table) CallNumberAt(function string, line int, callee string) int {
+	f := t.functionNamed(function)
+	if f == nil {
+		return 1
+	}
+	return t.CallNumber(Frame{Function: function, Line: line, body: f.whole, callee: body{name: callee}})
+}
+
+// withoutTypes drops the arguments of a generic function, which a traceback does not have.
+func withoutTypes(name string) string {
+	if open, end := strings.IndexByte(name, '['), strings.LastIndexByte(name, ']'); open >= 0 && open < end {
+		return name[:open] + name[end+1:]
+	}
+	return name
 }
 
 // keyOf names a function. The closures of one function differ only in the ways in which they wait.

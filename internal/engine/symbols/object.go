@@ -149,9 +149,9 @@ func (o *Object) codeAt(address, length uint64) []byte {
 	return code
 }
 
-// earlierCallsInC counts the earlier calls of the same callee in the function of a frame outside Go. Unlike its offset, that outlasts
+// EarlierCalls counts the earlier calls of the same callee in the function of a frame outside Go. Unlike its offset, that outlasts
 // most edits of the function. It is 0 for an indirect call.
-func (t *Table) earlierCallsInC(f Frame) (count int) {
+func (t *Table) EarlierCalls(f Frame) (count int) {
 	start := f.address%(1<<originShift) - f.Offset
 	code := t.objects[f.address>>originShift].codeAt(start, f.Offset)
 	calleeAt := func(at int) (offset int64, isCall bool) {

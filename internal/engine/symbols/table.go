@@ -119,19 +119,26 @@ func (t *Table) NamesWith(word string) (all []string) {
 	return all
 }
 
-// Callees returns the functions that one of Go calls directly. It returns nil for one that is only inlined.
-func (t *Table) Callees(name string) (all []string) {
+// functionNamed returns nil for a function that is only inlined.
+func (t *Table) functionNamed(name string) *function {
 	if t.numbers == nil {
 		t.numbers = make(map[string]int, t.count)
 		for i := range t.count {
-			t.numbers[t.nameOf(i)] = i
+			t.numbers[withoutTypes(t.nameOf(i))] = i
 		}
 	}
-	i, exists := t.numbers[name]
-	if !exists {
+	if i, exists := t.numbers[withoutTypes(name)]; exists {
+		return t.function(i)
+	}
+	return nil
+}
+
+// Callees returns the functions that one of Go calls directly. It returns nil for one that is only inlined.
+func (t *Table) Callees(name string) (all []string) {
+	f := t.functionNamed(name)
+	if f == nil {
 		return nil
 	}
-	f := t.function(i)
 	for _, c := range t.callsOf(f) {
 		if c.from == f.whole.number {
 			all = append(all, c.callee.name)

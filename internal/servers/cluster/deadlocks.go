@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -111,15 +112,19 @@ func (w *world) nameByLocks(v *checker.Violation) (others []checker.Violation) {
 
 // addCallers gives a violation some stacks of a server.
 func (n *node) addCallers(v *checker.Violation, stacks []dump.Stack) {
+	program := n.world.programs.binaries[n.role][n.source()]
+	var all []names.Stack
 	for _, s := range stacks {
-		own := names.StackOfFunctions(s.OwnFunctions())
-		if slices.Contains(names.Lines(v.Callers), own.String()) {
-			continue
+		var frames []names.Frame
+		for f, callee := range s.OwnCalls() {
+			line, _ := strconv.Atoi(f.Line) // C has an offset in its place
+			frames = append(frames, names.Frame{Function: f.Function, Call: program.CallNumberAt(f.Function, line, callee)})
 		}
-		v.Callers = names.JoinStacks(v.Callers, own)
-		for _, b := range n.world.programs.binaries[n.role] {
-			v.OtherCallers = names.JoinStacks(v.OtherCallers, own.OtherPaths(b)...)
-		}
+		all = append(all, names.StackOf(frames, program))
+	}
+	v.Callers = names.JoinStacks(v.Callers, all...)
+	for _, own := range all {
+		v.OtherCallers = names.JoinStacks(v.OtherCallers, slices.Concat(own.OtherPaths(program), own.Lookalikes(all, program))...)
 	}
 }
 

@@ -50,6 +50,7 @@ func TestAnEntryCoversOnlyItsSymptomsAndCallers(t *testing.T) {
 		{"write fears-empty", "write fears-empty", true},
 		{"locks-twice", "locks-twice wrapped", true},
 		{"locks-twice", "locks-twice counts-first", false},
+		{"locks-twice", "locks-twice gets-early", false},
 	} {
 		lines := append(writesAndDeletes, "op c1 t3 = get k0 at n1 from 300ms")
 		if !strings.HasPrefix(c.listed, "locks") {

@@ -3,6 +3,7 @@ package night
 // This file keeps a known entry valid after its functions were renamed. A stored case is the evidence that it is the same bug.
 
 import (
+	"context"
 	"slices"
 
 	"raftsim/checker"
@@ -27,30 +28,40 @@ func Gone(cat *scenarios.Catalogue, e names.Entry) []string {
 	return nil
 }
 
-// followRenames changes the entries whose finding a stored case shows under new names. All shards come to the same result.
-func (s *Shard) followRenames() {
-	cases, _ := s.store.Cases("") // Replay reports the files that cannot be read
-	cases = slices.DeleteFunc(cases, func(c store.Case) bool { return !names.HasCallers(c.Identity) })
-	shown := map[string][]checker.Violation{} // by ID of the case
-	for i, e := range s.config.Known.Entries() {
-		gone := Gone(s.config.Catalogue, e.Named())
-		for _, c := range cases {
-			hasFollowed := c.Known == e.Place && !s.isListed(c.Identity) // an earlier night has stored it under the new name
-			if len(gone) == 0 || c.Identity != e.Finding && !hasFollowed {
+// Rename says that a known entry has followed an edit.
+type Rename struct {
+	position int    // in the list
+	formerly string // its finding in the file
+	change   string // see store.Entry.Renamed
+}
+
+// FollowRenames changes the known entries of c whose finding a case of a store shows under new names. Call it before any run
+// uses them, and give the result to Open. All shards come to the same result.
+func FollowRenames(ctx context.Context, c *campaign.Config, dir string) (all []Rename) {
+	folder, err := store.Open(dir)
+	if err != nil { // it is new, or Open reports that
+		return nil
+	}
+	defer folder.Close()
+	s := &Shard{config: *c, store: folder, ctx: ctx}
+	cases, _ := folder.Cases("")
+	entries := c.Known.Entries()
+	for i, e := range entries {
+		gone := Gone(c.Catalogue, e.Named())
+		for _, stored := range cases {
+			isListed := slices.ContainsFunc(entries, func(other campaign.KnownEntry) bool { return other.Finding == stored.Identity })
+			hasFollowed := stored.Known == e.Place && !isListed // an earlier night has stored it under the new name
+			if len(gone) == 0 || stored.Identity != e.Finding && !hasFollowed {
 				continue
 			}
-			if _, isReplayed := shown[c.ID]; !isReplayed {
-				shown[c.ID] = s.violationsOf(c)
-			}
-			if s.follow(i, e, gone, shown[c.ID]) {
+			if changed, change := renamedIn(e.Named(), gone, s.violationsOf(stored)); change != "" {
+				c.Known.Rename(i, changed)
+				all = append(all, Rename{position: i, formerly: e.Finding, change: change})
 				break
 			}
 		}
 	}
-}
-
-func (s *Shard) isListed(identity string) bool {
-	return slices.ContainsFunc(s.plan.Known, func(e store.Entry) bool { return e.Finding == identity })
+	return all
 }
 
 // violationsOf returns nil if the case cannot run.
@@ -66,19 +77,23 @@ func (s *Shard) violationsOf(c store.Case) []checker.Violation {
 	return replayed.Result.Violations
 }
 
-// follow changes the entry at a position, and reports whether one of the violations is its finding under new names.
-func (s *Shard) follow(at int, e campaign.KnownEntry, gone []string, violations []checker.Violation) bool {
+// renamedIn is names.Entry.Renamed for the first violation that fits.
+func renamedIn(e names.Entry, gone []string, violations []checker.Violation) (changed names.Entry, change string) {
 	for _, v := range violations {
-		changed, change := e.Named().Renamed(gone, v)
-		if change == "" {
-			continue
+		if changed, change = e.Renamed(gone, v); change != "" {
+			break
 		}
-		s.plan.Known[at] = EntryOf(s.config.Known.Rename(at, changed))
-		s.plan.Known[at].Renamed = change
-		s.noteEarlier(changed.Finding, e.Finding)
-		return true
 	}
-	return false
+	return changed, change
+}
+
+// noteRenames puts Options.Renames into the plan and the tally.
+func (s *Shard) noteRenames() {
+	for _, r := range s.Renames {
+		e := &s.plan.Known[r.position]
+		e.Renamed = r.change
+		s.noteEarlier(e.Finding, r.formerly)
+	}
 }
 
 // noteListedName takes a finding that the entry at a place covers, or "". The caller holds s.counting.
@@ -97,7 +112,7 @@ func (s *Shard) noteEarlier(identity, earlier string) {
 	}
 }
 
-// Renamed returns the entries that followRenames has changed.
+// Renamed returns the entries that FollowRenames has changed.
 func (s *Shard) Renamed() []store.Entry {
 	return slices.DeleteFunc(slices.Clone(s.plan.Known), func(e store.Entry) bool { return e.Renamed == "" })
 }

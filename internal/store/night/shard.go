@@ -28,9 +28,10 @@ import (
 
 // Options say where and how a campaign is stored.
 type Options struct {
-	Dir   string
-	Night string    // "": the date, or the last night if this shard has not ended in it
-	Now   time.Time // the start
+	Renames []Rename // of FollowRenames
+	Dir     string
+	Night   string    // "": the date, or the last night if this shard has not ended in it
+	Now     time.Time // the start
 	// Build replaces the hash of this program in the name of the build, if it is not "".
 	Build       string
 	Environment []string          // variables that belong to the build
@@ -123,7 +124,7 @@ func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
 		folder.Close()
 		return nil, err
 	}
-	s.followRenames()
+	s.noteRenames()
 	s.addScopes()
 	s.earlier = sync.OnceValue(s.earlierStates)
 	if last := folder.LastNight(); o.Night != "" || last == "" || !s.enter(last, c.Seeds) || s.Resumed.Ended {
