@@ -35,7 +35,7 @@ func TestValuesOfStallsAndAims(t *testing.T) {
 func TestEachFaultHasALabelOfItsOwn(t *testing.T) {
 	var labels []string
 	for _, s := range Specs() {
-		if !s.Fault || s.Name == "corrupt" { // only a case can list that
+		if !s.Fault || s.Name == "corrupt" || s.Purpose == PurposeShort { // these belong to no family
 			continue
 		}
 		fault, _ := faultname.Split(s.Label)
