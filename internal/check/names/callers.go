@@ -22,7 +22,7 @@ const calledBySign = " < "
 func StackOf(frames []Frame, p Program) (s Stack) {
 	for _, f := range frames {
 		name := nameIn(p, f.Function)
-		if f.Call > 0 && baseOf(name) != name {
+		if !f.IsIndirect && baseOf(name) != name {
 			name = baseOf(name) + closureSign
 		}
 		if f.Call > 1 {
@@ -139,7 +139,7 @@ func (s Stack) Lookalikes(deadlock []Stack, p Program) (others []Stack) {
 		function := functionOf(s[at])
 		if isNumbered := function != baseOf(function) && function != baseOf(function)+closureSign; isNumbered {
 			for _, sibling := range functionsLike(p, function) {
-				others = append(others, slices.Concat(s[:at], Stack{nameIn(p, sibling)}, s[at+1:]))
+				others = append(others, slices.Concat(s[:at], Stack{nameIn(p, sibling) + strings.TrimPrefix(s[at], function)}, s[at+1:]))
 			}
 		}
 	}

@@ -61,7 +61,7 @@ func TestAStackTellsPackagesAndCallsApart(t *testing.T) {
 	p := program{"x.org/users.(*Store).Save": nil, "x.org/one/log.Append": nil, "x.org/two/log.Append": nil}
 	got := StackOf([]Frame{
 		{Function: "x.org/one/log.Append", Call: 1}, {Function: "x.org/users.(*Store).Save", Call: 2},
-		{Function: "main.main.func3", Call: 2}, {Function: "main.logged.func1"},
+		{Function: "main.main.func3", Call: 2}, {Function: "main.logged.func1", Call: 1, IsIndirect: true},
 	}, p)
 	if want := "x.org/one/log.Append < users.Store.Save#2 < main.main.func#2 < main.logged.func1"; got.String() != want {
 		t.Errorf("got %s", got)

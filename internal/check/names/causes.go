@@ -103,9 +103,10 @@ func sortedList(words []string) string {
 type Frame struct {
 	Package  string
 	Function string // with its import path
-	// Call is 1 plus the number of the earlier lines that call the same callee, in that function or in its other closures. It is 0
-	// for an indirect call.
-	Call int
+	// Call is 1 plus the number of the earlier lines that call the same callee, in that function or in its other closures. An indirect
+	// call counts only those of its own function that may have the same callee.
+	Call       int
+	IsIndirect bool
 }
 
 // DiskCall is a call that has changed a file or a name.

@@ -84,9 +84,9 @@ func (s *Stack) Named() []Call {
 func (s *Stack) Binary() *Binary { return s.binary }
 
 // CallNumber is symbols.Table.CallNumber for one of the Calls.
-func (s *Stack) CallNumber(c Call) (number int) {
-	s.binary.withSymbols(func(t *symbols.Table) { number = t.CallNumber(c.Frame) })
-	return number
+func (s *Stack) CallNumber(c Call) (number int, isIndirect bool) {
+	s.binary.withSymbols(func(t *symbols.Table) { number, isIndirect = t.CallNumber(c.Frame) })
+	return number, isIndirect
 }
 
 // Checksum is that of the known entries of commit 6242ed6b, or "" if no frame is Named. It outlasts new lines, and the depth of a recursion.

@@ -17,9 +17,9 @@ func (b *Binary) Callees(function string) (all []string) {
 }
 
 // CallNumberAt is symbols.Table.CallNumberAt.
-func (b *Binary) CallNumberAt(function string, line int, callee string) (number int) {
-	b.withSymbols(func(t *symbols.Table) { number = t.CallNumberAt(function, line, callee) })
-	return number
+func (b *Binary) CallNumberAt(function string, line int, callee string) (number int, isIndirect bool) {
+	b.withSymbols(func(t *symbols.Table) { number, isIndirect = t.CallNumberAt(function, line, callee) })
+	return number, isIndirect
 }
 
 func (b *Binary) withSymbols(use func(*symbols.Table)) {

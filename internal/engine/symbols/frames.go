@@ -101,10 +101,10 @@ func (t *Table) Key(f Frame) string {
 }
 
 // CallNumber returns 1 plus the number of the earlier lines that call the same callee, in the function of a frame or in its
-// other closures. It returns 0 for an indirect call in Go.
-func (t *Table) CallNumber(f Frame) int {
+// other closures. An indirect call in Go counts only the calls of the same slot in its own function.
+func (t *Table) CallNumber(f Frame) (number int, isIndirect bool) {
 	if f.IsC() {
-		return 1 + t.EarlierCalls(f)
+		return 1 + t.EarlierCalls(f), false
 	}
 	callee := withoutTypes(stem(f.callee.name))
 	var lines []int32
@@ -115,15 +115,36 @@ func (t *Table) CallNumber(f Frame) int {
 			}
 		}
 	}
+	if isIndirect = !slices.Contains(lines, int32(f.Line)); isIndirect {
+		lines = t.linesWithSlotOf(f)
+	}
 	slices.Sort(lines)
-	return 1 + slices.Index(slices.Compact(lines), int32(f.Line))
+	return 1 + max(0, slices.Index(slices.Compact(lines), int32(f.Line))), isIndirect
+}
+
+// linesWithSlotOf returns the lines of a function whose indirect calls have the slot of one in the line of a frame.
+func (t *Table) linesWithSlotOf(frame Frame) (all []int32) {
+	f, bySlot := frame.body.of, map[int64][]int32{}
+	var own []int64
+	for _, c := range t.code.indirectCalls(t.text[f.entry-t.textAt : f.end-t.textAt]) {
+		if pc := f.entry + c.offset; f.inner.at(pc) == frame.body.number {
+			bySlot[c.slot] = append(bySlot[c.slot], f.lines.at(pc))
+			if f.lines.at(pc) == int32(frame.Line) {
+				own = append(own, c.slot)
+			}
+		}
+	}
+	for _, slot := range own {
+		all = append(all, bySlot[slot]...)
+	}
+	return all
 }
 
 // CallNumberAt is CallNumber for a frame of a traceback. A function that is only inlined has at most one call of any weight.
-func (t *Table) CallNumberAt(function string, line int, callee string) int {
+func (t *Table) CallNumberAt(function string, line int, callee string) (number int, isIndirect bool) {
 	f := t.functionNamed(function)
 	if f == nil {
-		return 1
+		return 1, false
 	}
 	return t.CallNumber(Frame{Function: function, Line: line, body: f.whole, callee: body{name: callee}})
 }

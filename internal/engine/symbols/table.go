@@ -245,7 +245,14 @@ type instructions struct {
 	unit     uint64 // the size of each instruction is a multiple of it
 	callSize uint64
 	// distance returns the offset of the target of a direct call. It returns false if code does not begin with one.
-	distance func(code []byte) (int64, bool)
+	distance      func(code []byte) (int64, bool)
+	indirectCalls func(function []byte) []indirectCall
+}
+
+// indirectCall is a call through an interface or a value of a function.
+type indirectCall struct {
+	offset uint64 // in its function
+	slot   int64  // the offset of the method in the table of its interface; 0 for a value of a function
 }
 
 // target returns the function that is called by an instruction at pc, or nil. Other bytes rarely look like such a call.

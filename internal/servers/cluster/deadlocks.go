@@ -118,7 +118,8 @@ func (n *node) addCallers(v *checker.Violation, stacks []dump.Stack) {
 		var frames []names.Frame
 		for f, callee := range s.OwnCalls() {
 			line, _ := strconv.Atoi(f.Line) // C has an offset in its place
-			frames = append(frames, names.Frame{Function: f.Function, Call: program.CallNumberAt(f.Function, line, callee)})
+			call, isIndirect := program.CallNumberAt(f.Function, line, callee)
+			frames = append(frames, names.Frame{Function: f.Function, Call: call, IsIndirect: isIndirect})
 		}
 		all = append(all, names.StackOf(frames, program))
 	}

@@ -51,6 +51,8 @@ func TestAnEntryCoversOnlyItsSymptomsAndCallers(t *testing.T) {
 		{"locks-twice", "locks-twice wrapped", true},
 		{"locks-twice", "locks-twice counts-first", false},
 		{"locks-twice", "locks-twice gets-early", false},
+		{"locks-by-interface", "locks-by-interface wrapped", true},
+		{"locks-by-interface", "locks-by-interface locks-by-interface-early", false},
 	} {
 		lines := append(writesAndDeletes, "op c1 t3 = get k0 at n1 from 300ms")
 		if !strings.HasPrefix(c.listed, "locks") {

@@ -3,7 +3,6 @@ package cluster
 // This file has what a trial of missingsync.go changes in a run, and what it learns.
 
 import (
-	"cmp"
 	"math"
 	"path"
 	"slices"
@@ -146,34 +145,14 @@ func (t *syncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSy
 // stackOf returns the stack with a number as a known entry has it.
 func (t *syncTrial) stackOf(number int) names.Stack {
 	var frames []names.Frame
-	for at, f := range t.framesOf(number) {
-		call := cmp.Or(t.stacks.Stack(number).CallNumber(f), t.indirectCall(number, at))
-		frames = append(frames, names.Frame{Function: f.Function, Call: call})
+	for _, f := range t.framesOf(number) {
+		call, isIndirect := t.stacks.Stack(number).CallNumber(f)
+		frames = append(frames, names.Frame{Function: f.Function, Call: call, IsIndirect: isIndirect})
 	}
 	if frames == nil {
 		return nil
 	}
 	return names.StackOf(frames, t.stacks.Stack(number).Binary())
-}
-
-// indirectCall numbers a call whose callee the code does not show. It counts the earlier lines from which the trial has seen the
-// same function call the same callee, and returns 0 if there are none.
-func (t *syncTrial) indirectCall(number, at int) int {
-	own := t.framesOf(number)
-	lines := []int{own[at].Line}
-	for other := 1; at > 0 && other <= t.stacks.Len(); other++ {
-		frames := t.framesOf(other)
-		for i := 1; i < len(frames); i++ {
-			if frames[i].Function == own[at].Function && frames[i-1].Function == own[at-1].Function && frames[i].Line < own[at].Line {
-				lines = append(lines, frames[i].Line)
-			}
-		}
-	}
-	slices.Sort(lines)
-	if count := len(slices.Compact(lines)); count > 1 {
-		return count
-	}
-	return 0
 }
 
 // addCaller gives a cause the stack with a number, and the other paths to its call: those of the trial, and those in the code.
