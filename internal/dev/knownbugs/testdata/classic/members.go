@@ -70,7 +70,15 @@ func (s *server) majority(agrees func(id string) bool) bool {
 
 // disrupts reports whether a removed server asks for a vote while the cluster has a leader.
 func (s *server) disrupts(m message) bool {
-	return m.Kind == kindVote && !s.isMember(m.From) && (s.role == leader || time.Since(s.heardLeader) < electionTimeout)
+	return m.Kind == kindVote && !s.isMember(m.From) && s.refusesStranger(m.From, m.Term)
+}
+
+// refusesStranger also tells the term to a candidate that is behind. That may be a new member, which gets no requests from this server.
+func (s *server) refusesStranger(id string, term int) bool {
+	if term < s.term {
+		s.send(id, message{Kind: kindNewer})
+	}
+	return s.role == leader || time.Since(s.heardLeader) < electionTimeout
 }
 
 // remove writes an entry even if the member is gone. Its commit shows that this server still leads.
