@@ -97,6 +97,27 @@ func TestReleasedFilesOfEachSystemKeepTheirResults(t *testing.T) {
 	simrun(t, cli.ExitPass, night+"2027-01-05 --known known.toml", `"outcome": "reproduced"`)
 }
 
+// Commit 6f751d4e has written these files, with run.behaviour 9. Their server is that of enterReleased.
+// It has no sample of a bundle, because a bundle contains the simrun that reads it.
+func TestFilesWithBehaviour9KeepTheirFindings(t *testing.T) {
+	buildsServers(t)
+	enterFilesOf(t, "6f751d4e")
+	const unsynced = "DUR/missing-sync: the write in main.put, called by main.serve"
+	simrun(t, cli.ExitViolation, "replay core.seed", "core.seed: reproduced", "this is the same run")
+	simrun(t, cli.ExitViolation, "replay random.seed --search 0", "random.seed: reproduced", "LIN/not-linearizable")
+	simrun(t, cli.ExitViolation, "replay small.seed --search 0", "small.seed: reproduced", "a write was lost after a power loss")
+	simrun(t, cli.ExitPass, "--cluster . --faults power campaign mixed --seeds 7 --shrink 0 --known known.toml", "known, not counted: "+unsynced)
+
+	// The test skips without GREETING. The file has the value of that variable.
+	simrun(t, cli.ExitViolation, "replay test.seed --search 0", "test.seed: reproduced", "the count is wrong")
+	simrun(t, cli.ExitPass, "explain test.record", "the count is wrong")
+
+	const night = "--cluster . --faults power campaign calm --seeds 1 --shrink 0 --format json --store store --night "
+	simrun(t, cli.ExitViolation, "report store", "Night 2027-01-05", "1 new finding", unsynced)
+	simrun(t, cli.ExitViolation, night+"2027-01-06", `"outcome": "reproduced"`)
+	simrun(t, cli.ExitViolation, "report store", "Night 2027-01-06", "1 seen before")
+}
+
 // Each case is from a campaign that its release passed with that known list.
 func TestReleasedKnownListsStayGreen(t *testing.T) {
 	buildsServers(t)

@@ -20,7 +20,7 @@ func TestReleasedCasesKeepTheirSteps(t *testing.T) {
 	inRuntime1 := filepath.Join(benchData, "57fe1b96", "runtime-1")
 	frozen := must(buildSubject(t.Context(), must(cluster.LoadFile(filepath.Join(inRuntime1, "cluster.toml")))))
 	var names []string
-	for _, commit := range []string{"57fe1b96", "a7cda2a8", "a2c235d3", "6242ed6b", "5651c884"} {
+	for _, commit := range []string{"57fe1b96", "a7cda2a8", "a2c235d3", "6242ed6b", "5651c884", "6f751d4e"} {
 		cases := must(filepath.Glob(filepath.Join(benchData, commit, "*.seed")))
 		if len(cases) == 0 {
 			t.Fatalf("the cases of %s are missing", commit)
