@@ -13,10 +13,10 @@ import (
 )
 
 // Newest is the version of new cases.
-const Newest = 9
+const Newest = 10
 
 // NewestSearch is the last version that has changed which faults the seeds of real servers get.
-const NewestSearch = 8
+const NewestSearch = 10
 
 // Each version from 1 on has these values of the older numbers, unless the case names others.
 const (
@@ -95,6 +95,8 @@ type Behaviour struct {
 	AimsAtDiscards bool // without a known library, only a call that discards data ends a snapshot
 	SplitsWrites   bool // some seeds let the parts of a write arrive one after the other
 	Setups         bool // the profiles have the shares of nemesis/shares.go, and seeds have setups, busy clients and shorter bursts
+	Outages        bool // some seeds keep a minority of the servers out, and faults aim at a leader that raftsim finds without the key leads
+	HarshProcesses bool // seeds let process ids return, pauses interrupt calls, and crash points kill a single child
 }
 
 // Of returns the behaviour of a case.
@@ -134,6 +136,8 @@ func Of(k Keys) Behaviour {
 		CleanLines:       k.Version >= 2,
 		Rereads:          k.Version >= 2,
 		Setups:           k.Version >= 8,
+		Outages:          k.Version >= 10,
+		HarshProcesses:   k.Version >= 10,
 		Capabilities:     k.Version >= 9,
 		EnvOfContainer:   k.Version >= 9,
 		FaultsEndWork:    k.Version >= 9,
