@@ -74,8 +74,9 @@ const validTransactions, invalidTransactions = "valid", "invalid"
 
 func transactionsVerdict(r *txn.Result) (verdict, note string) {
 	search := "The search for a legal order gave up; more --steps look further."
-	if r.Committed+r.Unknown+r.Aborted > txn.MaxSearched {
-		search = fmt.Sprintf("The search for a legal order takes at most %d transactions.", txn.MaxSearched)
+	if r.Skipped > 0 {
+		search = fmt.Sprintf("The search for a legal order takes at most %d transactions that share keys or sessions: "+
+			"record a shorter history, or change to new keys from time to time.", txn.MaxSearched)
 	}
 	switch {
 	case len(r.Anomalies) > 0:
@@ -92,7 +93,7 @@ func transactionsVerdict(r *txn.Result) (verdict, note string) {
 	case r.Refusals > 0:
 		return "undecided", "Only a search can check a refused cas. " + search
 	}
-	return validTransactions, "The known dependencies show no anomaly, which is not a proof. " + search
+	return "undecided", "The known dependencies show no anomaly, which is not a proof. " + search
 }
 
 func anomalyReports(anomalies []txn.Anomaly) []AnomalyReport {

@@ -6,7 +6,7 @@
 //  1. versions.go finds the write that each read saw;
 //  2. graph.go and cycle.go look for a cycle of the dependencies that the values show;
 //  3. infer.go orders more writes, and looks again;
-//  4. search.go tries all orders of a short history.
+//  4. search.go tries all orders of each independent part (parts.go).
 //
 // Each anomaly is real. The first three stages take O(n log n) time, and can miss one: the problem is NP-complete.
 package txn
@@ -28,10 +28,11 @@ type Result struct {
 	Ambiguous int // reads that fit several writes or deletes; only the search checks them
 	Refusals  int // steps of the kind Differs; the same holds for them
 
-	Exact bool // there is an anomaly, or the search found a legal order
+	Exact   bool // there is an anomaly, or the search found a legal order
+	Skipped int  // transactions in parts that are too long for the search
 }
 
-// Check checks the history. A search gives up after the given number of steps; a million decide most short histories.
+// Check checks the history. The search of a part gives up after the given number of steps; a million decide most short histories.
 func (h *History) Check(level Level, steps uint64) Result {
 	c := &check{History: h, level: level}
 	c.result.Keys = len(h.keys)
@@ -42,7 +43,7 @@ func (h *History) Check(level Level, steps uint64) Result {
 	if !c.failed() {
 		c.findCycle()
 	}
-	if !c.failed() && len(h.txns) <= MaxSearched {
+	if !c.failed() {
 		c.searchOrder(steps)
 	}
 	slices.SortFunc(c.result.Anomalies, func(a, b Anomaly) int { return cmp.Compare(a.Type, b.Type) })
@@ -54,6 +55,7 @@ func (h *History) Check(level Level, steps uint64) Result {
 type check struct {
 	*History
 	graph
+	tables
 	level  Level
 	result Result
 

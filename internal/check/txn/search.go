@@ -8,8 +8,9 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// MaxSearched is the number of transactions up to which Check searches for a legal order.
-const MaxSearched = 20_000
+// MaxSearched is the number of transactions up to which Check searches an independent part for a legal order.
+// The search needs some stack for each one.
+const MaxSearched = 100_000
 
 // candidate is a transaction as the search sees it.
 type candidate struct {
@@ -18,28 +19,46 @@ type candidate struct {
 	writes []step // the last one for each key
 }
 
-// searchOrder decides the history, unless that takes too many steps.
+func (t candidate) steps() []step { return slices.Concat(t.reads, t.writes) }
+
+// searchOrder decides the history, unless a part is too long or takes too many steps.
 func (c *check) searchOrder(steps uint64) {
 	budget := int64(min(steps, math.MaxInt64))
-	all := c.candidates()
-	s := c.newSearch(all, budget)
-	c.result.Exact = s.run()
-	if !c.result.Exact && s.budget < 0 && c.level.strict() != c.level {
+	c.tables = newTables(c.History)
+	c.result.Exact = true
+	for _, part := range c.independentParts(c.candidates()) {
+		switch {
+		case c.failed():
+			return
+		case len(part) > MaxSearched:
+			c.result.Skipped += len(part)
+			c.result.Exact = false
+		case !c.searchPart(part, budget):
+			c.result.Exact = false
+		}
+	}
+}
+
+// searchPart reports whether it found a legal order. If the part has none, it reports an anomaly.
+func (c *check) searchPart(part []candidate, budget int64) bool {
+	s := c.newSearch(part, budget)
+	if s.run() {
+		return true
+	}
+	if gaveUp := s.budget < 0; gaveUp {
 		// Many systems keep more than they promise, and real time leaves far fewer orders.
 		strict := *c
 		strict.level = c.level.strict()
-		c.result.Exact = strict.newSearch(all, budget).run()
-	}
-	if c.result.Exact || s.budget < 0 {
-		return
+		return strict.level != c.level && strict.newSearch(part, budget).run()
 	}
 	a := Anomaly{Type: NoOrder}
-	for _, t := range c.withFewerReads(all, budget) {
+	for _, t := range c.withFewerReads(part, budget) {
 		if len(t.reads) > 0 {
 			a.Transactions = append(a.Transactions, c.txns[t.txn].id)
 		}
 	}
 	c.report(a)
+	return false
 }
 
 // withFewerReads drops the reads of transactions as long as the history stays illegal.
@@ -112,31 +131,50 @@ type search struct {
 	begun   []bool // by candidate
 	missing int    // effective transactions in the ring
 
-	state   []int32 // by key: its value
-	locked  []bool  // by key: a writer has begun
-	existed []bool  // by value, for ReadCommitted
-	changed []bool  // by key, for ReadCommitted: it has had another value than its initial one
-	readers []int32 // by value: effective transactions that need it, and have not begun
-	writers []int32 // by value: candidates in the ring that write it
-	undo    []int32 // overwritten values
+	undo []int32 // overwritten values
 
 	hash   uint64 // of the ring, begun and state
 	dead   map[uint64]bool
 	budget int64 // negative if the search gave up
 }
 
+// tables has the state of the current search. All searches share it, so that a small part of a long history is cheap.
+type tables struct {
+	state   []int32 // by key: its value
+	locked  []bool  // by key: a writer has begun
+	existed []bool  // by value, for ReadCommitted
+	changed []bool  // by key, for ReadCommitted: it has had another value than its initial one
+	readers []int32 // by value: effective transactions that need it, and have not begun
+	writers []int32 // by value: candidates in the ring that write it
+}
+
+func newTables(h *History) tables {
+	keys, values := len(h.keys), h.values.entries.len+1
+	return tables{
+		state: make([]int32, keys), locked: make([]bool, keys), changed: make([]bool, keys),
+		existed: make([]bool, values), readers: make([]int32, values), writers: make([]int32, values),
+	}
+}
+
+// reset removes what earlier searches have left of the key and the value of a step.
+func (c *check) reset(s step) {
+	initial := c.keys[s.key].initial
+	c.state[s.key], c.locked[s.key], c.changed[s.key] = initial, false, false
+	for _, value := range [...]int32{s.value, initial} {
+		c.existed[value], c.readers[value], c.writers[value] = value == initial, 0, 0
+	}
+}
+
 func (c *check) newSearch(all []candidate, budget int64) *search {
-	values := c.values.entries.len + 1
 	all = c.withoutUnseen(all)
 	s := &search{
 		check: c, all: all, budget: budget, dead: map[uint64]bool{},
-		next: make([]int, len(all)+1), begun: make([]bool, len(all)), locked: make([]bool, len(c.keys)),
-		existed: make([]bool, values), readers: make([]int32, values), writers: make([]int32, values),
-		changed: make([]bool, len(c.keys)),
+		next: make([]int, len(all)+1), begun: make([]bool, len(all)),
 	}
-	for i := range c.keys {
-		s.state = append(s.state, c.keys[i].initial)
-		s.existed[c.keys[i].initial] = true
+	for _, t := range all {
+		for _, used := range t.steps() {
+			c.reset(used)
+		}
 	}
 	for i := range all {
 		s.next[i] = i + 1
@@ -148,7 +186,7 @@ func (c *check) newSearch(all []candidate, budget int64) *search {
 
 // withoutUnseen leaves out the transactions with an unknown outcome that cannot explain any read.
 func (c *check) withoutUnseen(all []candidate) []candidate {
-	valueRead, keyDiffers := make([]bool, c.values.entries.len+1), make([]bool, len(c.keys))
+	valueRead, keyDiffers := map[int32]bool{}, map[int32]bool{}
 	for _, t := range all {
 		for _, r := range t.reads {
 			valueRead[r.value] = true

@@ -113,6 +113,9 @@ func (ch *transactionCheck) checkIsolation(history []txn.Transaction) txn.Result
 
 // whyUndecided returns "" if the search or the dependencies have checked each read.
 func whyUndecided(r *txn.Result) string {
+	if r.Skipped > 0 && !r.Exact {
+		return fmt.Sprintf("the search for a legal order takes at most %d transactions that share keys. Raise pause under [workload]", txn.MaxSearched)
+	}
 	if r.Exact || r.Ambiguous == 0 {
 		return ""
 	}
