@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -115,5 +116,44 @@ func TestTimeoutInSimilarRunsDoesNotPass(t *testing.T) {
 	trySimilarRuns(got, cat, new(campaign.Known), f, limit{end: time.Now()})
 	if !strings.HasPrefix(got.text, "FAIL") || !strings.Contains(got.text, "-timeout") {
 		t.Errorf("after %d runs, of which only the first has ended: %q", counter.begun, got.text)
+	}
+}
+
+// slowRepeat is a protocol whose first run fails, and whose later runs do not end.
+type slowRepeat struct {
+	endlessTrials
+	runs *atomic.Int32
+}
+
+func (s slowRepeat) NewWorld() scenarios.World        { return s }
+func (slowRepeat) NeedsRepeat(*scenarios.Result) bool { return true }
+func (slowRepeat) Repeated(*scenarios.Result)         {}
+
+func (s slowRepeat) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+	if s.runs.Add(1) > 1 {
+		return s.endlessTrials.Run(v, c)
+	}
+	return &world.Outcome{Violations: []checker.Violation{{Property: checker.Linearizability, Rule: "not-linearizable", Detail: "planted"}}}, nil
+}
+
+func TestTimeoutDropsNoViolation(t *testing.T) {
+	t.Setenv("SIM_OUT", t.TempDir())
+	slow, err := builtin(t).Lookup("register")
+	if err != nil {
+		t.Fatal(err)
+	}
+	scenario := *slow
+	scenario.Protocol = slowRepeat{endlessTrials: endlessTrials{Protocol: slow.Protocol}, runs: new(atomic.Int32)}
+	cat, err := scenarios.NewCatalogue(scenario)
+	if err != nil {
+		t.Fatal(err)
+	}
+	test := &hurried{TB: t, deadline: time.Now().Add(time.Second)}
+	if text := strings.Join(seeds(test, cat, "register", settings{seed: 7, runs: 1}, nil), "\n"); !strings.Contains(text, "planted") {
+		t.Errorf("after a timeout in the second run: %s", text)
+	}
+	file := filepath.Join(outFolder(), "register-LIN-not-linearizable-7.seed")
+	if text := replay(t, cat, file, "", false, nothing, limit{end: time.Now().Add(time.Second)}); !strings.Contains(text, "planted") {
+		t.Errorf("after a timeout in the experiments of a replay: %s", text)
 	}
 }

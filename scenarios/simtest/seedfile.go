@@ -42,9 +42,10 @@ func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 	limit := newLimit(t, campaign.DefaultHang)
 	cat = limit.halting(cat)
 	known := knownFor(t, cat, f)
-	r, err := known.Replay(cat, f, scenarios.RunOptions{}, limit.next())
+	var soFar earlyResult
+	r, err := known.Replay(soFar.watching(cat), f, scenarios.RunOptions{}, limit.next())
 	if err != nil {
-		t.Fatal(err)
+		t.Fatal(soFar.lines() + err.Error())
 	}
 	for _, v := range r.Result.Violations {
 		t.Error(campaign.ViolationLine(v))

@@ -9,17 +9,14 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/names"
-	"raftsim/internal/run/further"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 
@@ -139,11 +136,8 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 	repeated := make(map[bool]bool)  // by whether the run had faults
 	undecided, first := uint64(0), ""
 	hangs, now, limit := 0, time.Now(), newLimit(t, s.hang)
-	var soFar atomic.Pointer[scenarios.Result] // of a failing run, before its experiments
-	cat = limit.halting(cat).Supervised(func(_ *scenarios.Case, res *scenarios.Result) world.Trials {
-		soFar.Store(res)
-		return new(further.Owner).Begin(context.Background(), name, further.All)
-	})
+	var soFar earlyResult
+	cat = soFar.watching(limit.halting(cat))
 	runner := scenarios.NewRunner(cat)
 	test, _, _ := strings.Cut(t.Name(), "/")
 	h := hints(cat, name, goTest(test))
@@ -166,23 +160,28 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 		}
 		soFar.Store(nil)
 		res, err := campaign.GuardedBy(runner, c, scenarios.RunOptions{CheckOnce: true}, limit.next())
-		if first := soFar.Load(); err != nil && first != nil && limit.over() {
+		if first := soFar.Load(); err != nil && first != nil {
+			why := "the experiments with its failure did not end: " + limit.explain(err)
+			if limit.over() {
+				why = "-timeout has cut the experiments with its failure short"
+			}
+			problems = append(problems, fmt.Sprintf("%s seed %s: %s", name, scenarios.FormatSeed(seed), why))
 			res, err = first, nil
-			problems = append(problems, fmt.Sprintf("%s seed %s: -timeout has cut the experiments with its failure short", name, scenarios.FormatSeed(seed)))
+			runner = scenarios.NewRunner(cat)
+			hangs++
 		}
 		if err != nil {
 			problems = append(problems, limit.explain(err)+"\n"+commands(h.Seed(name, seed, nil)))
-			if hangs++; !campaign.Internal(err) || hangs == hangsMost {
+			if hangs++; !campaign.Internal(err) || hangs >= hangsMost {
 				return problems
 			}
 			runner = scenarios.NewRunner(cat)
 			continue
 		}
+		var unrepeated error
 		if hadFaults := res.Evidence.HadFaults(); !repeated[hadFaults] && !limit.over() {
 			repeated[hadFaults] = true
-			if err := checkRepeat(cat, c, res, limit); err != nil {
-				return append(problems, limit.explain(err))
-			}
+			unrepeated = checkRepeat(cat, c, res, limit)
 		}
 		known.Accept(name, res, now)
 		made.Add(res)
@@ -208,6 +207,12 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 				reported[finding] = len(problems)
 				problems = append(problems, report(t, cat, known, c, res, h, limit, s.shrink)+expired(name, res, known.Expired(now)))
 			}
+		}
+		if unrepeated != nil {
+			return append(problems, limit.explain(unrepeated))
+		}
+		if hangs >= hangsMost && !limit.over() {
+			return problems
 		}
 	}
 	if campaign.Exceeds(undecided, s.runs, s.share) {
@@ -326,12 +331,13 @@ func replay(t testing.TB, cat *scenarios.Catalogue, file, test string, named boo
 	}
 	cat = l.halting(cat)
 	known := knownFor(t, cat, f)
-	r, err := known.Replay(cat, f, scenarios.RunOptions{}, l.next())
+	var soFar earlyResult
+	r, err := known.Replay(soFar.watching(cat), f, scenarios.RunOptions{}, l.next())
 	switch {
 	case err != nil && (named || l.over()): // Corpus does not take -sim.hang
-		return l.explain(err)
+		return soFar.lines() + l.explain(err)
 	case err != nil:
-		return err.Error()
+		return soFar.lines() + err.Error()
 	}
 	what := broke(r.Result)
 	switch r.Outcome {
