@@ -10,6 +10,7 @@ type Checkpoint struct {
 	Plan    Plan
 	Shard   int           // from 1 to Plan.Shards
 	Started time.Time     // first start of the shard; the store keeps whole seconds
+	Saved   time.Time     // when the shard wrote this checkpoint; Resume does not return it
 	Next    uint64        // index of the next run; the tally has all runs before it
 	Used    time.Duration // by all attempts of the shard; it must not decrease
 	// Ended says that the shard has nothing left to do. An interrupted shard has not ended.
@@ -92,7 +93,7 @@ func (r *Replay) Failure() string {
 // Save writes a checkpoint, its plan and its words. If it returns nil, they are on the disk.
 func (s *Store) Save(c *Checkpoint) error {
 	p := part{
-		Night: c.Plan.Night, Plan: c.Plan.ID(), Of: c.Plan.Shards, Shards: []int{c.Shard}, Start: uint64(max(c.Started.Unix(), 0)),
+		Night: c.Plan.Night, Plan: c.Plan.ID(), Of: c.Plan.Shards, Shards: []int{c.Shard}, Start: unixOf(c.Started), Saved: unixOf(c.Saved),
 		Next: c.Next, Ended: c.Ended, Used: c.Used, Tally: c.Tally, Replays: c.Replays, state: c.State,
 	}
 	if c.Code != 0 {
@@ -158,6 +159,8 @@ func (s *Store) Start(night string, now time.Time) time.Time {
 	}
 	return now
 }
+
+func unixOf(t time.Time) uint64 { return uint64(max(t.Unix(), 0)) }
 
 func timeOf(unix uint64) time.Time {
 	if unix == 0 {

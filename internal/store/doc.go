@@ -9,6 +9,7 @@
 // a-z, 0-9, "-", "_" and ".". Nothing depends on modification times, links or hidden files.
 //
 //	simrun-store-1.txt       marks the folder; other files beside it are ignored
+//	attempt-START-night-NAME.part   empty: a command has not reached its first checkpoint; the next one that does deletes it
 //	nights/night-NAME/       other bytes of NAME than a-z, 0-9 and "-" are written as _XX
 //	  plan-SUM.dat           a [Plan]; SUM is the PLAN of other names
 //	  words-SUM.dat          a list of [Word]
@@ -77,5 +78,5 @@
 //   - 3: a shard is missing or has not ended, a file was skipped, no run passed, too many runs are
 //     inconclusive, a stored case has become unreadable, or earlier nights were lost. If no night was
 //     named, also: another night has files but no checkpoint, or the latest plan belongs to an earlier
-//     night that is not green.
+//     night that is not green. A report also gives 3 after an attempt, and for an old night that it was not asked for.
 package store

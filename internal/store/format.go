@@ -69,6 +69,7 @@ type part struct {
 	Of       int           `json:"of"`     // Plan.Shards, so that a part counts even without its plan
 	Shards   []int         `json:"shards"` // ascending
 	Start    uint64        `json:"start"`
+	Saved    uint64        `json:"saved,omitempty"` // Unix time of a checkpoint; a sum has none
 	Next     uint64        `json:"next,omitempty"`
 	Ended    bool          `json:"ended"`
 	Used     time.Duration `json:"used_ns"`

@@ -28,12 +28,16 @@ type Expect struct {
 	Number uint64
 	// Before is the Number of the night before, in a series with gaps. 0 stands for Number-1.
 	Before uint64
+	// Now is the time of a report. Without Night, an old last night is not green. Only [HistoryOf] reads it.
+	Now time.Time
 }
 
 // Night has the results of all plans with the same name of a night.
 type Night struct {
 	Name    string
 	Started time.Time // of its first shard; zero if no shard has started
+	Latest  time.Time // the start of the campaign that began last
+	Saved   time.Time // of the latest checkpoint
 	Plans   []PlanResult
 	// Absent is the number of shards of an expected plan of which no file exists. It is 1 if the
 	// number is not known.

@@ -82,19 +82,27 @@ func (m *merge) store(from *Store) (err error) {
 	for _, k := range skipped {
 		m.lost[k.Path] = ""
 	}
+	for _, a := range from.attempts() {
+		m.date(a.night, a.start)
+	}
 	for _, d := range folders {
 		if d.visit(func() { err = m.folder(d) }); err != nil {
 			return err
 		}
-		if start, has := m.starts[d.night]; d.start > 0 && (!has || d.start < start) {
-			m.starts[d.night] = d.start
-		}
+		m.date(d.night, d.start)
 		for name := range d.skipped {
 			m.lost[folderOf(d.night)+"/"+name] = d.night
 		}
 		m.skipped = append(m.skipped, d.skips()...)
 	}
 	return nil
+}
+
+// date keeps the earliest start of a night. 0 is no start.
+func (m *merge) date(night string, start uint64) {
+	if earliest, has := m.starts[night]; start > 0 && (!has || start < earliest) {
+		m.starts[night] = start
+	}
 }
 
 func (m *merge) folder(d *folder) error {

@@ -23,6 +23,7 @@ type planFiles struct {
 	PlanResult
 	id     string
 	start  uint64 // Unix time of its first shard; only names decide it
+	saved  uint64 // Unix time of its latest checkpoint
 	sum    part   // of the shards that have ended
 	counts []file // the sums and checkpoints that count
 }
@@ -109,6 +110,7 @@ func (d *folder) readPlan(id string, plan Plan, files []file) *planFiles {
 		for _, shard := range p.Shards {
 			counted[shard] = true
 		}
+		r.saved = max(r.saved, p.Saved, plus(p.Start, uint64(p.Used.Seconds())/uint64(len(p.Shards)))) // the last is for parts without a time
 		if r.counts = append(r.counts, f); p.Ended {
 			ended.add(p)
 		} else {
@@ -180,7 +182,7 @@ func addReplays(all, more []Replay) []Replay {
 
 // result returns the night without its verdict. It must have a plan with so many shards; 0: any plan.
 func (c *contents) result(shards int) Night {
-	n := Night{Name: c.night}
+	n := Night{Name: c.night, Latest: timeOf(c.latest())}
 	if c.begun {
 		n.Started = timeOf(c.start)
 	}
@@ -188,6 +190,7 @@ func (c *contents) result(shards int) Night {
 		if p.Unstarted != 0 && p.start < c.latest() {
 			continue
 		}
+		n.Saved = timeOf(max(unixOf(n.Saved), p.saved))
 		n.Plans = append(n.Plans, p.PlanResult)
 		n.Tally.Add(&p.Tally)
 		n.Replays = addReplays(n.Replays, p.Replays)

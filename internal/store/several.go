@@ -9,6 +9,20 @@ import (
 // HistoryOf reads stores as if they were merged, and changes none of them. Their campaigns may still run.
 // For several stores, it needs room for a temporary copy.
 func HistoryOf(stores []*Store, e Expect) (*History, error) {
+	h, err := mergedHistory(stores, e)
+	if err != nil {
+		return nil, err
+	}
+	var attempts []attempt
+	for _, s := range stores {
+		attempts = append(attempts, s.attempts()...)
+	}
+	h.doubtAttempts(attempts, e)
+	h.doubtAge(e)
+	return h, nil
+}
+
+func mergedHistory(stores []*Store, e Expect) (*History, error) {
 	if len(stores) == 1 {
 		return stores[0].History(e)
 	}

@@ -2,7 +2,8 @@
 // main function.
 //
 // Results go to stdout, progress and errors to stderr. If the command line or a file is wrong, the
-// command prints one line to stderr, exits with code 2, and writes nothing else.
+// command prints one line to stderr, exits with code 2, and writes nothing else. Only a store learns that its
+// campaign has not started.
 package cli
 
 import (
@@ -109,7 +110,13 @@ func MainOf(cat *scenarios.Catalogue, o Options, args []string, stdout, stderr i
 	defer a.bundle.Close()
 	root := newRoot(a)
 	root.SetArgs(args)
+	if named, _, _ := root.Find(args); takesStore(named) {
+		a.noteAttempt()
+	}
 	cmd, err := root.ExecuteC()
+	if isUnknown := err != nil && cmd == root; isUnknown { // it may be a misspelled campaign
+		a.noteAttempt()
+	}
 	if err != nil {
 		a.code = a.explain(err)
 		a.noteUnstarted(cmd, err)

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -43,7 +44,7 @@ The HTML page needs no network. Its links to seed files and viewer pages are
 relative, so keep it together with the store.
 
 The exit code is the verdict of the night, in every format: 0 green, 1 a finding
-counts, 3 the night is incomplete, 2, 4 and 70 as in campaign.`,
+counts, 3 the night is incomplete or did not run, 2, 4 and 70 as in campaign.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return fmt.Errorf("%s needs the folder of at least one store", cmd.CommandPath())
@@ -57,13 +58,14 @@ counts, 3 the night is incomplete, 2, 4 and 70 as in campaign.`,
 			if f.finding != "" && (a.format != formatText || f.out != "") {
 				return fmt.Errorf("%q is not a store, and only the text on the terminal can show one finding: leave out --format and --out", f.finding)
 			}
+			f.expect.Now = time.Now()
 			return a.reportStores(args, &f)
 		},
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&f.out, "out", "o", "", "write the report to `FILE`; without --format, its ending (.html, .md, .xml, .json) selects the format")
 	flags.BoolVarP(&a.verbose, "verbose", "v", false, "print all findings and lists, as the other formats do")
-	flags.StringVar(&f.expect.Night, "night", "", "report the night with this `name` (default: the last one); it is not green if the store lacks it")
+	flags.StringVar(&f.expect.Night, "night", "", "report the night with this `name` (default: the last one, which must be recent); it is not green if the store lacks it")
 	flags.IntVar(&f.expect.Shards, "shards", 0, "the night is not green unless a campaign with this `number` of shards has run")
 	return cmd
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/command/subject"
 	"raftsim/internal/store"
 	"raftsim/internal/store/night"
 	"raftsim/scenarios"
@@ -113,18 +112,6 @@ func (a *app) openNight(ctx context.Context, f *campaignFlags, pages *pager, sho
 func (n *storedCampaign) reportOmissions() {
 	for _, omission := range n.Omissions() {
 		n.app.complain(omission)
-	}
-}
-
-// noteUnstarted tells the store of a command that its campaign could not start, because of the code or the files under test.
-func (a *app) noteUnstarted(cmd *cobra.Command, failed error) {
-	dir, name := cmd.Flags().Lookup("store"), cmd.Flags().Lookup("night")
-	if dir == nil || name == nil || !dir.Changed || !errors.As(failed, new(*subject.BuildError)) && !errors.As(failed, new(*scenarios.FileError)) {
-		return
-	}
-	problem := fmt.Sprintf("it could not start: %.300s", strings.Join(strings.Fields(failed.Error()), " "))
-	if err := night.NoteUnstarted(dir.Value.String(), name.Value.String(), cmd.Flags().Changed("shard"), time.Now(), a.code, problem); err != nil {
-		a.complain(err)
 	}
 }
 

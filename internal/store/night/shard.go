@@ -139,6 +139,9 @@ func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
 	} else {
 		err = s.restore()
 	}
+	if err == nil {
+		err = unwritten(folder.EndAttempts())
+	}
 	if err != nil {
 		folder.Close()
 		return nil, err
@@ -243,6 +246,7 @@ func (s *Shard) save() error {
 	}
 	s.last.Words, s.last.Tally.Naming = s.words, store.NewestNaming
 	s.last.Tally.Simulator = simulator()
+	s.last.Saved = time.Now()
 	if err := s.store.Save(&s.last); err != nil {
 		return unwritten(err)
 	}
