@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -60,7 +61,7 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 	}
 	call.Arguments = append(append(call.Arguments, c.flags()...), s.cover.arguments()...)
 	setup := clusterSetup{system: c.system, covered: s.cover.profile != ""}
-	return &subject.Subject{Catalogue: c.catalogue, Call: call, Name: c.name(), Setup: setup, NoSeedFiles: s.noSeedFiles}, nil
+	return &subject.Subject{Catalogue: c.catalogue, Call: call, Name: c.name(), Setup: setup, Needs: c.needs(), NoSeedFiles: s.noSeedFiles}, nil
 }
 
 func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
@@ -152,6 +153,29 @@ func (c *openedCluster) name() string {
 		name += " with " + strings.Join(flags, " ")
 	}
 	return name
+}
+
+// needs returns the files that the keys binary, image and include name.
+func (c *openedCluster) needs() (all []subject.Need) {
+	var sources []build.Source
+	for _, role := range c.file.Roles {
+		sources = append(sources, role.Builds...)
+	}
+	for _, step := range c.file.Steps {
+		if step.Binary != nil {
+			sources = append(sources, *step.Binary)
+		}
+	}
+	for _, s := range sources {
+		if s.Binary == "" {
+			continue
+		}
+		program := cmp.Or(s.Image, s.Binary) // an image contains its binary
+		for _, name := range append([]string{program}, s.Include...) {
+			all = append(all, subject.Need{Name: name, Dir: s.Dir})
+		}
+	}
+	return all
 }
 
 // flags returns the words of a command line that change the file in the same way.

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/command/cifiles"
+	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 )
 
@@ -32,10 +33,12 @@ func newInit(a *app) *cobra.Command {
 runs this program. Each night, several shards search one build for bugs. Then
 one job merges their results into a store, and writes a report.
 For each change, a short job replays the stored cases and runs new seeds.
+Both also replay the seed files of the repository.
 
 The jobs run in the current folder, with its cluster.toml and known.toml. If
 the program has scenarios of its own, the jobs leave out the built-in ones. You
-can change all this in ci/simrun.sh. The command overwrites no file.`,
+can change all this in ci/simrun.sh. The command overwrites no file. It refuses
+jobs that would test the built-in Raft in place of your code.`,
 		Args: cobra.ArbitraryArgs,
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
 			return words([][]string{{"ci"}, engines, nil}[min(len(args), 2)]...).complete(cmd, args, typed)
@@ -58,6 +61,7 @@ can change all this in ci/simrun.sh. The command overwrites no file.`,
 	flags.IntVar(&job.Shards, "shards", 3, "number of machines in each night")
 	flags.DurationVar(&job.Time, "time", 30*time.Minute, "how long each shard searches")
 	flags.StringVar(&job.Source, "source", "", "`URL` of a git repository of raftsim, from which the jobs build this program; only if no go.mod of yours requires it")
+	flags.StringVar(&job.Install, "install", "", "shell `command` that installs or builds what a checkout lacks, such as the binary of a server; it runs before each build")
 	return cmd
 }
 
@@ -76,6 +80,8 @@ func (a *app) initCI(engine cifiles.Engine, job cifiles.Job) error {
 	job.Cluster = a.subject.Setup != nil
 	job.HasC = slices.ContainsFunc(a.cat.Names(false), a.hasC)
 	job.NoBundle = a.needs && !job.Cluster
+	job.OnlyBuiltin = !a.needs && !slices.ContainsFunc(a.cat.Scenarios(), func(s scenarios.Scenario) bool { return !a.cat.IsBuiltin(s.Name) })
+	job.Needs = a.subject.Needs
 	text, err := engine.Write(".", job)
 	if err != nil {
 		return err

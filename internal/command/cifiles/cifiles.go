@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/command/subject"
 	"raftsim/scenarios/campaign"
 )
 
@@ -25,11 +26,12 @@ var templates embed.FS
 
 // Engine is a system that runs jobs.
 type Engine struct {
-	Name      string
-	maxShards int
-	maxTime   time.Duration
-	files     []file
-	next      string // the steps that remain for the user
+	Name       string
+	maxShards  int
+	maxTime    time.Duration
+	files      []file
+	buildsHere bool   // the build runs in this folder, and not in a new checkout
+	next       string // the steps that remain for the user
 }
 
 type file struct{ path, template string }
@@ -71,7 +73,7 @@ The job simrun-change runs in the pipelines of branches, or in those that your
 The nights test the code in the image, so push a new one after each change.
 `,
 	}, {
-		Name: "slurm", maxShards: 1000, maxTime: 20 * time.Hour, // the default MaxArraySize is 1001
+		Name: "slurm", buildsHere: true, maxShards: 1000, maxTime: 20 * time.Hour, // the default MaxArraySize is 1001
 		files: []file{script, {"ci/simrun-slurm.sh", "slurm.sh"}},
 		next: `In the top folder, which all workers must see, start the first night:
 
@@ -87,12 +89,15 @@ Let cron start the later nights there:
 // Job describes the search.
 type Job struct {
 	Program
-	Scenarios []string // nil: all that a campaign runs by default
-	Shards    int
-	Time      time.Duration // of each shard
-	Cluster   bool          // the program tests real servers, so it has the flag --race
-	HasC      bool          // a server has cgo or is a binary, so --race is refused
-	NoBundle  bool          // it compiles a system that a bundle cannot hold, such as a WebAssembly program
+	Scenarios   []string // nil: all that a campaign runs by default
+	Shards      int
+	Time        time.Duration // of each shard
+	Cluster     bool          // the program tests real servers, so it has the flag --race
+	HasC        bool          // a server has cgo or is a binary, so --race is refused
+	NoBundle    bool          // it compiles a system that a bundle cannot hold, such as a WebAssembly program
+	OnlyBuiltin bool          // the program has no scenario of the user
+	Needs       []subject.Need
+	Install     string // a shell command that provides the Needs
 }
 
 const (
@@ -114,6 +119,19 @@ func (e Engine) Write(folder string, j Job) (text string, err error) {
 	p, err := locate(folder, j.Program)
 	if err != nil {
 		return "", err
+	}
+	if j.OnlyBuiltin {
+		if err := p.checkBuiltin(e.Name); err != nil {
+			return "", err
+		}
+	}
+	if err := p.findBuild(j.Program); err != nil {
+		return "", err
+	}
+	if j.Install == "" && !e.buildsHere {
+		if err := p.checkNeeds(j.Needs); err != nil {
+			return "", err
+		}
 	}
 	values := j.values(p)
 	missing := make(map[file]string)
@@ -182,7 +200,12 @@ func (j Job) values(p *place) *strings.Replacer {
 	if slices.Contains(j.Arguments, "--race") { // a bundle remembers the other flags
 		bundleFlags = " --race"
 	}
+	replayer := "from_source"
+	if j.Cluster { // these seed files name their cluster, and those of Go tests refuse the flag
+		replayer = `"$program"`
+	}
 	return strings.NewReplacer(
+		"@TOP@", p.shown("."), "@INSTALL@", campaign.Quoted(j.Install), "@REPLAYER@", replayer, "@FOREIGN_SEEDS@", campaign.Quoted(p.foreignSeeds()),
 		"@BUNDLED@", strconv.FormatBool(!j.NoBundle), "@BUNDLE_FLAGS@", bundleFlags,
 		"@PROGRAM@", path.Join(p.folder, "simrun-ci", j.Name),
 		"@FOLDER@", campaign.Quoted("./"+strings.TrimPrefix(p.folder+"/", "./")), "@WORK@", path.Join(p.folder, "simrun-ci"),

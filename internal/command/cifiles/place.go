@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -36,9 +37,10 @@ type place struct {
 	call    string // the command that starts it
 	module  string // the folder of the go.mod that builds it, from current
 	outside []replacement
+	modules []*module // all of the repository
 }
 
-// locate finds the repository around a folder, and the module that can build a program. Without a
+// locate finds the repository around a folder, and its modules. Without a
 // repository, the folder is the top.
 func locate(folder string, program Program) (*place, error) {
 	current, err := filepath.Abs(folder)
@@ -61,10 +63,61 @@ func locate(folder string, program Program) (*place, error) {
 	if err := p.findCall(program); err != nil {
 		return nil, err
 	}
-	if program.Source != "" {
-		return p, p.buildFromSource(program)
+	return p, p.walk(func(name string) {
+		if filepath.Base(name) != "go.mod" {
+			return
+		}
+		if m, err := readModule(name); err == nil {
+			p.modules = append(p.modules, m)
+		}
+	})
+}
+
+// walk visits the files of the repository, without those of its dependencies.
+func (p *place) walk(visit func(name string)) error {
+	return filepath.WalkDir(p.root, func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case errors.Is(err, fs.ErrPermission):
+		case err != nil:
+			return err
+		case !entry.IsDir():
+			visit(name)
+		case name != p.root && slices.Contains([]string{".git", "simrun-ci", "vendor", "node_modules"}, entry.Name()):
+			return fs.SkipDir
+		}
+		return nil
+	})
+}
+
+// raftsimFolders returns the folders with the source of raftsim.
+func (p *place) raftsimFolders() (all []string) {
+	for _, m := range p.modules {
+		if m.path == "raftsim" {
+			all = append(all, m.folder)
+		}
 	}
-	return p, p.buildInModule(program)
+	return all
+}
+
+func (p *place) isOfRaftsim(file string) bool {
+	return slices.ContainsFunc(p.raftsimFolders(), func(folder string) bool { return filepath.IsLocal(relative(folder, file)) })
+}
+
+// foreignSeeds returns a pattern for the paths of seed files that are no tests of this repository: those of stores, of
+// dependencies, and of raftsim's examples.
+func (p *place) foreignSeeds() string {
+	pattern := `(^|/)(nights/night-[^/]*|simrun-ci|simrun-out|vendor|node_modules)/`
+	for _, folder := range p.raftsimFolders() {
+		pattern += "|^" + regexp.QuoteMeta(strings.TrimPrefix(relative(p.root, folder)+"/", "./"))
+	}
+	return pattern
+}
+
+func (p *place) findBuild(program Program) error {
+	if program.Source != "" {
+		return p.buildFromSource(program)
+	}
+	return p.buildInModule(program)
 }
 
 func relative(from, to string) string {
@@ -131,24 +184,13 @@ func (p *place) buildInModule(program Program) error {
 		}
 		return steps
 	}
-	err := filepath.WalkDir(p.root, func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case errors.Is(err, fs.ErrPermission):
-		case err != nil:
-			return err
-		case entry.IsDir() && name != p.root && slices.Contains([]string{".git", "simrun-ci", "vendor", "node_modules"}, entry.Name()):
-			return fs.SkipDir
-		case entry.Name() == "go.mod":
-			m, err := readModule(name)
-			if err == nil && (m.path == program.Module || slices.Contains(m.requires, program.Module)) && (best == nil || rank(m) < rank(best)) {
-				best = m
-			}
+	for _, m := range p.modules {
+		builds := m.path == program.Module || slices.Contains(m.requires, program.Module)
+		if builds && (best == nil || rank(m) < rank(best)) {
+			best = m
 		}
-		return nil
-	})
+	}
 	switch {
-	case err != nil:
-		return err
 	case best == nil && strings.HasPrefix(program.Module+"/", "raftsim/"):
 		return fmt.Errorf("the jobs must build %s, but no go.mod in %s requires %s: add --source URL, the git repository of raftsim", program.Name, p.root, program.Module)
 	case best == nil:

@@ -87,3 +87,28 @@ func TestLoginReachesOnlyGit(t *testing.T) {
 		t.Errorf("the script prints the secret:\n%s", out)
 	}
 }
+
+// builds lets the step build make a program that runs a text.
+func builds(text string) string {
+	return `program built 'case $1 in bundle) tar -czf $3 -C bin simrun ;; esac; ` + text + `'; cp bin/built bin/simrun
+		program go 'echo "$GOTOOLCHAIN" >toolchain; cp bin/built simrun-ci/simrun'
+		`
+}
+
+func TestJobsReplaySeedFiles(t *testing.T) {
+	out := shell(t, builds(`test $1 != replay || { echo "$@"; exit 1; }`)+`step build; step change a
+		mkdir -p testdata/seeds kept vendor/testdata; touch 'testdata/seeds/a b.seed' kept/c.seed vendor/testdata/d.seed untracked.seed
+		rm .git/HEAD; git init -q; git add kept; step change b; step build; step try a; rm simrun-ci/simrun; step report a; step change c`)
+	contains(t, out, "change: 0\n", " ./kept/c.seed", "/testdata/seeds/a b.seed\n", "change: 1\nbuild: 0\n", "try: 1\n", "report: 1\n")
+	if strings.Contains(out, "d.seed") || !strings.HasSuffix(out, "change: 1\n") {
+		t.Error(out)
+	}
+}
+
+func TestModulesChooseTheirGo(t *testing.T) {
+	contains(t, shell(t, builds("true")+`export GOTOOLCHAIN=local; step build; cat toolchain`), "build: 0\nauto\n")
+}
+
+func TestFailedStepLeavesNoOlderReport(t *testing.T) {
+	shell(t, `program go false; for name in build 'report a'; do mkdir simrun-ci/report; step $name; test ! -e simrun-ci/report || exit; done`)
+}

@@ -79,10 +79,17 @@ type Subject struct {
 	// Unused says how to test another subject, which the user may have meant.
 	Unused string
 	Setup  Setup // may be nil
+	Needs  []Need
 	// NoSeedFiles keeps a campaign from writing the seed files of its findings.
 	NoSeedFiles bool
 	// Reporter replaces the text of a campaign. It may be nil.
 	Reporter Reporter
+}
+
+// Need is a file or a folder that a finished program needs.
+type Need struct {
+	Name string // as cluster.toml has it
+	Dir  string // where a relative name begins
 }
 
 // Reporter writes the text of a campaign in a form of its own. One goroutine calls it.

@@ -6,6 +6,9 @@ FROM golang:@GO@ AS build
 ENV HOME=/go
 COPY --chown=65532:65532 . /src
 WORKDIR /src
+# The step install may need root.
+RUN HOME=/root GOPATH=/root/go sh ci/simrun.sh install
+ENV SIMRUN_INSTALLED=true
 USER 65532:65532
 RUN --mount=type=secret,id=SIMRUN_GIT_LOGIN,env=SIMRUN_GIT_LOGIN \
 @WITH_GO@    sh ci/simrun.sh build
@@ -14,7 +17,7 @@ RUN --mount=type=secret,id=SIMRUN_GIT_LOGIN,env=SIMRUN_GIT_LOGIN \
 @WITHOUT_GO@    --mount=type=cache,target=/cache,uid=65532,gid=65532 \
 @WITHOUT_GO@    GOMODCACHE=/cache/mod GOCACHE=/cache/build sh ci/simrun.sh build
 @WITHOUT_GO@RUN mkdir "$HOME/worker" && touch @FOLDER@known.toml && \
-@WITHOUT_GO@    cp -R --parents ci/simrun* @FOLDER@known.toml @FOLDER@simrun-ci/bundle.tar.gz "$HOME/worker"
+@WITHOUT_GO@    cp -R --parents ci/simrun* @FOLDER@known.toml @FOLDER@simrun-ci/bundle.tar.gz @FOLDER@simrun-ci/replayed.txt "$HOME/worker"
 @WITHOUT_GO@
 @WITHOUT_GO@# The workers need neither Go nor the source.
 @WITHOUT_GO@FROM debian:stable-slim

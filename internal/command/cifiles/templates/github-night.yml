@@ -40,6 +40,7 @@ jobs:
           name: simrun-bundle
           path: |
             @WORK@/bundle.tar.gz
+            @WORK@/replayed.txt
             @PROGRAM@
           overwrite: true
           retention-days: 7

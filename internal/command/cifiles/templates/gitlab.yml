@@ -34,7 +34,7 @@ simrun-build:
     - sh ci/simrun.sh build
   artifacts:
     when: always # if a server does not compile, the report still needs the program
-    paths: ["@WORK@/bundle.tar.gz", "@PROGRAM@"]
+    paths: ["@WORK@/bundle.tar.gz", "@WORK@/replayed.txt", "@PROGRAM@"]
     expire_in: 7 days
 
 # Findings do not fail this job. simrun-report has the verdict.

@@ -1,7 +1,8 @@
 #!/bin/sh
 # The steps of the jobs that search for bugs. "simrun init ci" wrote this file, and you may edit it.
 #
-#     sh ci/simrun.sh build               build the program, and the bundle for the workers
+#     sh ci/simrun.sh build               build the program and the bundle for the workers, and replay the seed files
+#     sh ci/simrun.sh install             run the command "install" below; build also does so
 #     sh ci/simrun.sh program             build only the program, which is enough for report
 #     sh ci/simrun.sh pin NIGHT           keep the bundle and known.toml for a night; the first shard also does so
 #     sh ci/simrun.sh shard NIGHT I N     run shard I of N, or resume it
@@ -19,6 +20,7 @@
 #     SIMRUN_DATA               another folder for the store, the bundles, the shards and the report; the same path on each worker
 #     SIMRUN_REMOTE             rclone also keeps those here, like s3:bucket/simrun, so workers need no shared folder
 #     SIMRUN_GIT_LOGIN          a secret for private repositories, https://USER:TOKEN@HOST; also set "private" below
+#     SIMRUN_INSTALLED=true     build leaves out the step install
 #     SIMRUN_WORK               another folder for the store and the report of change
 #     SIMRUN_MAY_BE_FIRST=true  a night without a store of earlier nights can be green
 #     SIMRUN_NUMBER             the number of the night: report notices if the store lacks the one before
@@ -27,6 +29,7 @@ set -eu
 cd "$(dirname "$0")/.."
 rescued=$PWD/ci/simrun-store # a copy of a lost store: report merges it, if it exists
 cd @FOLDER@
+top=@TOP@ # of the repository
 
 night_time=@TIME@ # of each shard; if you raise it, also raise the time limits of the jobs
 change_time=@CHANGE_TIME@
@@ -35,6 +38,8 @@ race_night_time=@RACE_TIME@
 race_change_time=@RACE_CHANGE_TIME@
 scenarios=@SCENARIOS@ # empty: all that a campaign runs by default
 known=known.toml # the list of known violations, if this file exists
+install=@INSTALL@ # a command that installs or builds what a checkout lacks, such as the binary of a server
+foreign_seeds=@FOREIGN_SEEDS@ # the jobs replay all seed files of the repository, unless their paths match this
 private= # private modules, as in GOPRIVATE: git.example.com/team
 bundled=@BUNDLED@ # false: each worker needs Go and the source
 bundle_days=7 # how long the bundle of a night is kept
@@ -42,12 +47,15 @@ bundle_days=7 # how long the bundle of a night is kept
 program=simrun-ci/@NAME@
 bundle=simrun-ci/bundle.tar.gz
 built=simrun-ci/built.txt # the checksum and the commit of the last build
+replayed=simrun-ci/replayed.txt # what was replayed, the output, and the exit code
 data=${SIMRUN_DATA:-simrun-ci}
 work=${SIMRUN_WORK:-simrun-ci}
 remote=${SIMRUN_REMOTE:-}
 shard_name= # of the shard that this step runs
 unpacked= # the folder of the bundle that this step uses
 
+# CI images forbid another Go than their own. But the lines "go" and "toolchain" of a module may need one.
+[ "${GOTOOLCHAIN:-}" != local ] || export GOTOOLCHAIN=auto
 [ -z "$private" ] || export GOPRIVATE="$private"
 if [ -n "${SIMRUN_GIT_LOGIN:-}" ]; then # variables keep the secret out of files, and so out of caches and images
 	login=${SIMRUN_GIT_LOGIN%/}/ n=${GIT_CONFIG_COUNT:-0}
@@ -59,7 +67,7 @@ build_program() {
 	# All shards need the same program, so it must not depend on the path or on the files of the job.
 	mkdir -p simrun-ci
 	echo '*' >simrun-ci/.gitignore
-	rm -f "$bundle" "$program" # after a failed build, no night may test the older code
+	rm -f "$bundle" "$program" "$replayed" # after a failed build, no night may test the older code
 	GOFLAGS="-trimpath $(go env GOFLAGS)"
 	export GOFLAGS
 @BUILD@
@@ -81,7 +89,9 @@ simrun() (become_simrun "$@")
 with_race() { simrun --race "$@"; }
 
 build() {
+	rm -rf "$data/report" # if this build fails, no night replaces the last report
 	(build_program)
+	[ -n "${SIMRUN_INSTALLED:-}" ] || run_install
 	compile simrun
 	builder=simrun
 	if [ -n "$race_night_time$race_change_time" ]; then
@@ -90,6 +100,49 @@ build() {
 	fi
 	! "$bundled" || "$builder" bundle -o "$bundle"
 	echo "$(build_sum) $(commit)" >"$built"
+	replay_seeds
+}
+
+run_install() { sh -ec "$install" || exit 2; }
+
+# seed_files lists the committed seed files, from the top folder. An image may lack git, so it also looks into testdata.
+seed_files() (
+	cd "$top"
+	{
+		git -c core.quotePath=false ls-files '*.seed' 2>/dev/null || true
+		find . -type f -path '*/testdata/*' -name '*.seed' 2>/dev/null | cut -c 3-
+	} | grep -vE "$foreign_seeds" | sort -u
+)
+
+# replay_seeds needs the source, which workers may lack. So it only notes its verdict, and the search still runs.
+replay_seeds() {
+	names=$(seed_files)
+	subject="$(commit) $(echo "$names" | cksum)"
+	[ "$(head -n 1 "$replayed" 2>/dev/null)" != "$subject" ] || return 0
+	set --
+	while read -r name; do
+		[ -z "$name" ] || set -- "$@" "$top/$name"
+	done <<NAMES
+$names
+NAMES
+	verdict=0
+	echo "$subject" >"$replayed.part"
+	if [ $# -gt 0 ]; then
+		[ ! -f "$known" ] || set -- --known "$known" "$@"
+		(@REPLAYER@ replay --hang 5m "$@") >>"$replayed.part" 2>&1 || verdict=$?
+	fi
+	echo "$verdict" >>"$replayed.part"
+	mv "$replayed.part" "$replayed"
+}
+
+# publish_seeds follows the reports. It prints that replay, and adds its verdict to code.
+publish_seeds() {
+	[ -f "$replayed" ] || return 0
+	sed '1d;$d' "$replayed"
+	verdict=$(tail -n 1 "$replayed")
+	[ "$verdict" -ne 0 ] || return 0
+	say error "The job is not green: a seed file of the repository does not pass."
+	case $code in 0 | 3) code=$verdict ;; esac
 }
 
 build_sum() { cat "$program" "$bundle" 2>/dev/null | cksum | tr ' ' -; }
@@ -166,7 +219,7 @@ use_night() {
 	if has_other_bundle; then
 		say warning "The night $1 keeps its first bundle. To test this build, start a night with another name."
 	fi
-	unpacked=$pinned/files known=$pinned/known.toml
+	unpacked=$pinned/files known=$pinned/known.toml replayed=$pinned/replayed.txt
 }
 
 has_other_bundle() { [ -d "$pinned" ] && [ -f "$bundle" ] && ! cmp -s "$bundle" "$pinned/bundle.tar.gz"; }
@@ -199,6 +252,7 @@ pin() {
 	if [ -f "$2" ]; then
 		cp "$2" "$draft/bundle.tar.gz"
 		if [ -f "$known" ]; then cat "$known"; fi >"$draft/known.toml"
+		[ ! -f "$replayed" ] || cp "$replayed" "$draft/replayed.txt"
 		[ -z "$remote" ] || storage copy --ignore-existing "$draft" "$remote/bundles/$1"
 	fi
 	[ -z "$remote" ] || if_stored copy --ignore-times "$remote/bundles/$1" "$draft"
@@ -406,6 +460,7 @@ remove_earlier() {
 
 report() {
 	night=$1 code=0 failed=0 copied=true not_first=true
+	rm -rf "$data/report" # this step may fail before it writes a new one
 	use_night "$night" "$bundle"
 	if [ -n "$remote" ]; then
 		mkdir -p "$data/store"
@@ -438,6 +493,7 @@ report() {
 	elif grep -qs '^ *"nights_lost"' "$data/report/report.json"; then
 		say error "THE STORE LACKS THE NIGHT BEFORE. If that night has an artifact, commit its store as ci/simrun-store for one night."
 	fi
+	publish_seeds
 	[ "$failed" -eq 0 ] || code=$failed
 	return "$code"
 }
@@ -449,6 +505,7 @@ change() {
 		unpacked=$work/change.bundle
 		unpack "$bundle" "$unpacked"
 	fi
+	[ ! -x "$program" ] || [ ! -w simrun-ci ] || replay_seeds
 	copy_store "$work/change"
 	recorded campaign "$work/change" "change-$1" --time "$change_time" || failed=$?
 	publish "$work/change" "change-$1" "$work/report" simrun
@@ -456,6 +513,7 @@ change() {
 		recorded race_campaign "$work/change" "change-$1" "$race_change_time" || failed=$?
 		publish_race "$work/change" "change-$1" "$work/report"
 	fi
+	publish_seeds
 	[ "$failed" -eq 0 ] || code=$failed
 	return "$code"
 }
@@ -470,7 +528,7 @@ try_night() {
 }
 
 usage() {
-	echo "usage: sh ci/simrun.sh build | program | pin NIGHT | shard NIGHT I N | watch NIGHT | wait NIGHT N LIMIT | report NIGHT | change NAME | try NIGHT" >&2
+	echo "usage: sh ci/simrun.sh build | install | program | pin NIGHT | shard NIGHT I N | watch NIGHT | wait NIGHT N LIMIT | report NIGHT | change NAME | try NIGHT" >&2
 	exit 2
 }
 
@@ -485,6 +543,7 @@ esac
 trap 'exit 143' INT TERM # the first process of a container ignores a signal without a handler
 case ${1:-}/$# in
 build/1) build ;;
+install/1) run_install ;;
 program/1) build_program ;;
 pin/2) start_night "$2" ;;
 watch/2) watch_night "$2" ;;
