@@ -38,6 +38,7 @@ var guides = map[string]guide{
 		before: map[string]string{
 			"simrun merge": "simrun campaign --store shard-2 --night 42 --shard 2/2 --seeds 621805937287- --time 2s",
 			"go test":      "cd docs/counter",
+			"$night":       "night=2027-03-31",
 		},
 	},
 	"servers/python-client.md": {},
