@@ -43,7 +43,7 @@ var raftLibraries = []raftLibrary{
 	{modules: etcdModules, since: "v0.0.0", leads: `log = "became leader at term ${term}", until = "became follower at term"`},
 }
 
-const unknownLeads = `# leads = { log = "became leader in term ${term}" } # faults then aim at the leader, and each term may have only one`
+const unknownLeads = `# leads = { log = "became leader in term ${term}" } # each term may then have only one leader`
 
 var requirement = regexp.MustCompile(`(?m)^\s*(?:require\s+)?(\S+)[ \t]+(v\d\S*)[ \t]*(// indirect)?(=>)?`)
 

@@ -310,7 +310,7 @@ func (e *Explanation) writeServers(p *page) {
 	if e.Violation.Property == checker.Liveness || e.Violation.Property == checker.Bound {
 		head = "The servers at the end of the run"
 	}
-	if e.real && e.Violation.Rule == "quorum-without-answer" {
+	if e.real && (e.Violation.Rule == "quorum-without-answer" || e.Violation.Rule == "no-failover") {
 		head = "The servers during the outage"
 	}
 	if !e.drawsLogs {

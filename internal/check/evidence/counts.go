@@ -71,8 +71,10 @@ type Counts struct {
 	SetupsBegun     ByName `json:"setups_begun,omitempty"`
 	SetupsCompleted ByName `json:"setups_completed,omitempty"`
 
-	// These count runs with the key leads, and those in which a server has written its line.
+	// These count the runs that look for a leader, and those that have found one.
 	WatchedLeader uint64 `json:"runs_with_leads,omitempty"`
+	WithoutLeads  uint64 `json:"runs_that_find_the_leader,omitempty"` // those of them without the key leads
+	Leaderless    uint64 `json:"runs_with_leads_false,omitempty"`
 	HadLeader     uint64 `json:"runs_with_leader,omitempty"`
 	LeaderChanges uint64 `json:"leader_changes,omitempty"` // to another server, in the formed cluster
 	// LoggedTerms has each Raft cluster of several servers whose key leads has ${term}, by its first kind of server. It
@@ -219,6 +221,8 @@ func (c *Counts) Add(other *Counts) {
 	c.SetupsBegun.merge(other.SetupsBegun)
 	c.SetupsCompleted.merge(other.SetupsCompleted)
 	c.WatchedLeader += other.WatchedLeader
+	c.WithoutLeads += other.WithoutLeads
+	c.Leaderless += other.Leaderless
 	c.HadLeader += other.HadLeader
 	c.LeaderChanges += other.LeaderChanges
 	c.LoggedTerms.merge(other.LoggedTerms)

@@ -165,9 +165,15 @@ func (v *Verdict) judgeAnswers(c *Counts) {
 }
 
 func (v *Verdict) judgeLeaders(c *Counts) {
+	isCertain := c.ManyServers > 0 && c.WithFaults > 0 && c.Formed > 0
 	switch {
+	case c.WithoutLeads > 0 && c.HadLeader == 0:
+		v.add(isCertain, Gap{
+			Name: "no-leader", Text: "no run found a leader, so no fault aimed at one",
+			Help: `add a key like leads = { log = "became leader" } to [[server]], or leads = false if the servers have no leader`,
+		})
 	case c.WatchedLeader > 0 && c.HadLeader == 0:
-		v.thin(Gap{
+		v.add(isCertain, Gap{
 			Name: "no-leader", Text: "no server wrote the line of the key leads, so no fault aimed at a leader",
 			Short: "failovers, as no server wrote the line of the key leads (correct that key)",
 		})
@@ -197,6 +203,13 @@ func checksThatAreOff(c *Counts) (off []Gap) {
 		return nil
 	}
 	switch {
+	case c.Leaderless > 0:
+		off = append(off, Gap{Name: "leads", Text: "faults at a leader", Help: "leads = false turns them off"})
+	case c.WithoutLeads > 0:
+		off = append(off, Gap{
+			Name: "term", Text: "one leader in each term", Help: "add the key leads with ${term} to [[server]]",
+			Short: "one leader in each term (set leads with ${term})",
+		})
 	case c.WatchedLeader == 0:
 		off = append(off, Gap{
 			Name: "leads", Text: "failovers and terms", Help: "add the key leads to [[server]]",

@@ -23,6 +23,7 @@ import (
 type benchOptions struct {
 	seeds, profile       string
 	inspect, first, save bool
+	withoutLeads         bool
 	counts               string
 	rewrite              bool
 }
@@ -31,6 +32,7 @@ func (b *benchOptions) register(flags *flag.FlagSet) {
 	flags.StringVar(&b.seeds, "seeds", "1-100", "the `range` of bench")
 	flags.StringVar(&b.profile, "profile", "", "bench runs only the seeds of the range that have the profile with this `name`")
 	flags.BoolVar(&b.inspect, "inspect", false, "bench also compares the states of the servers")
+	flags.BoolVar(&b.withoutLeads, "without-leads", false, "bench ignores the key leads, so raftsim must find the leader itself")
 	flags.BoolVar(&b.first, "first", false, "bench stops at the first hit of each bug")
 	flags.BoolVar(&b.save, "save", false, "bench saves the first hit of each bug in the store, as SUITE-BUG/first.seed")
 	flags.StringVar(&b.counts, "counts", "", "bench fails unless its counts are those of this `file`")
@@ -42,6 +44,9 @@ func (o *options) benchmark(ctx context.Context, out io.Writer) (bool, error) {
 	suites, err := selectSuites(o.only)
 	if err != nil {
 		return false, err
+	}
+	for i := range suites {
+		suites[i].withoutLeads = o.bench.withoutLeads
 	}
 	seeds, err := campaign.ParseRange(o.bench.seeds)
 	switch {

@@ -18,6 +18,9 @@ func (b *benchOptions) countLine(h *hunt) string {
 	if b.inspect {
 		line += " --inspect"
 	}
+	if b.withoutLeads {
+		line += " --without-leads"
+	}
 	if b.profile != "" {
 		line += " --profile " + b.profile
 	}

@@ -21,13 +21,14 @@ const noBug = "none"
 
 // suite is a server with planted bugs. Its flag -bug switches one on.
 type suite struct {
-	name       string
-	file       string            // in benchData
-	otherFiles map[string]string // by bug, in place of file
-	bugs       []string
-	isLibrary  bool // its bugs are edits of hashicorp/raft; see library.go
-	hasDefects bool // it uses hashicorp/raft, so a seed can fail without a planted bug; library.go fixes one defect
-	inspects   bool // also without --inspect
+	name         string
+	file         string            // in benchData
+	otherFiles   map[string]string // by bug, in place of file
+	bugs         []string
+	isLibrary    bool // its bugs are edits of hashicorp/raft; see library.go
+	hasDefects   bool // it uses hashicorp/raft, so a seed can fail without a planted bug; library.go fixes one defect
+	inspects     bool // also without --inspect
+	withoutLeads bool
 }
 
 func allSuites() []suite { return slices.Concat(raftSuites(), applicationSuites()) }
@@ -97,6 +98,11 @@ func (s suite) open(ctx context.Context, bug string) (*subject, error) {
 	file, err := s.load(ctx, bug)
 	if err != nil {
 		return nil, err
+	}
+	if s.withoutLeads {
+		for _, r := range file.Servers {
+			r.LeadsLog, r.LeadsTerm, r.LeadsUntil = "", "", ""
+		}
 	}
 	return buildSubject(ctx, file, "-bug="+bug)
 }

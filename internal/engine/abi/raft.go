@@ -12,4 +12,5 @@ const (
 	SimSnapshotInstalled
 	SimLogStartsAfter // like SimSnapshotRestored, but the snapshot may be the one that has bootstrapped the node
 	SimAsksIfFrequent // with the result 1, the library makes snapshots frequent
+	SimLeads          // the node has won an election; the argument is its Raft group, or 0
 )

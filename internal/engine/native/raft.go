@@ -13,6 +13,8 @@ type RaftListener interface {
 	StartsAfter(index uint64)
 	// Frequent reports whether the library makes snapshots frequent. Only a library that can do so asks.
 	Frequent() bool
+	// Leads says that a node has won an election. A library that has no names for its Raft groups gives 0.
+	Leads(group uint64)
 }
 
 var snapshotSteps = map[int64]kind.SnapshotStep{
@@ -26,6 +28,8 @@ func (p *Process) reportOfRaft(report int64, index uint64) int64 {
 	case listener == nil:
 	case report == abi.SimLogStartsAfter:
 		listener.StartsAfter(index)
+	case report == abi.SimLeads:
+		listener.Leads(index)
 	case report != abi.SimAsksIfFrequent:
 		listener.Step(snapshotSteps[report], index)
 	case listener.Frequent():

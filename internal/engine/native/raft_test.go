@@ -15,6 +15,7 @@ type raftReports struct{ strings.Builder }
 
 func (r *raftReports) Step(step kind.SnapshotStep, index uint64) { fmt.Fprintln(r, step, index) }
 func (r *raftReports) StartsAfter(index uint64)                  { fmt.Fprintln(r, "starts after", index) }
+func (r *raftReports) Leads(group uint64)                        { fmt.Fprintln(r, "leads", group) }
 func (r *raftReports) Frequent() bool                            { return false }
 
 func TestACompactionStandsForASnapshot(t *testing.T) {

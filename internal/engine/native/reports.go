@@ -48,7 +48,7 @@ func (p *Process) report(c *call) int64 {
 		if wanted {
 			return 1
 		}
-	case kind >= abi.SimSnapshotBegins && kind <= abi.SimAsksIfFrequent:
+	case kind >= abi.SimSnapshotBegins && kind <= abi.SimLeads:
 		return p.reportOfRaft(kind, uint64(c.Args[3]))
 	case isAboutC(c):
 		return p.tellAboutC(c)

@@ -17,6 +17,7 @@ import (
 // hook adds code beside a statement or a field, in the same line. It takes the first match in each declaration that fits.
 type hook struct {
 	in            string // a pattern for the name of a type, a function or a method: "Raft.runFSM"
+	with          string // a text that the declaration must have
 	at            string // a pattern for the start of a statement, an expression or a field
 	before, after string // $1 is the first group of at
 }
@@ -93,6 +94,9 @@ func (p *parsedPackage) place(hooks []hook) (all []insertion, err error) {
 
 func (p *parsedPackage) placeIn(d declaration, h hook) (found []insertion) {
 	at, offset := regexp.MustCompile("^(?:"+h.at+")"), p.positions.File(d.body.Pos()).Offset
+	if !strings.Contains(p.texts[d.file][offset(d.body.Pos()):offset(d.body.End())], h.with) {
+		return nil
+	}
 	ast.PreorderStack(d.body, nil, func(node ast.Node, around []ast.Node) bool {
 		text := p.texts[d.file][offset(node.Pos()):offset(node.End())]
 		match := at.FindStringSubmatchIndex(text)

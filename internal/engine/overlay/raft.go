@@ -1,6 +1,6 @@
 package overlay
 
-// These hooks make the known Raft libraries report the steps of their snapshots. If the host wants that, two of them also make
+// These hooks make the known Raft libraries report their elections, and the steps of their snapshots. If the host wants that, two of them also make
 // snapshots frequent. Otherwise no hook may move a run: it must not lock, use a channel or an atomic, or read the clock.
 // The added files are compiled with the language version of the library, which can be very old.
 
@@ -17,6 +17,7 @@ type raftLibrary struct {
 	files, declares   []string
 	constructor       string
 	reports, frequent hookSet
+	leads             []hook // for different releases; without one that fits, raftsim guesses the leader
 }
 
 type hookSet struct {
@@ -28,6 +29,7 @@ const setsLastSnapshot = `r\.setLastSnapshot(?:Index)?\(([\w.]+)`
 
 var hashicorp = raftLibrary{
 	files: []string{"raft.go", "replication.go", "future.go"}, declares: []string{"FSMSnapshot", "SnapshotSink"}, constructor: "NewRaft",
+	leads: []hook{{in: "Raft.runLeader", at: `r\.\w+`, before: "simReport(SimLeads, 0)"}},
 	reports: hookSet{hooks: []hook{
 		{in: "Raft.takeSnapshot", at: `r\.snapshots\.Create\(.*?(\w+\.index)`, before: "simReport(SimSnapshotBegins, $1)"},
 		{in: "Raft.takeSnapshot", at: setsLastSnapshot, before: "simReport(SimSnapshotTaken, $1)"},
@@ -48,6 +50,7 @@ var hashicorp = raftLibrary{
 
 var etcd = raftLibrary{
 	files: []string{"raft.go", "log_unstable.go"}, declares: []string{"raftLog", "Ready"}, constructor: "newRaft",
+	leads: []hook{{in: "raft.becomeLeader", at: `r\.state = StateLeader`, after: "simReport(SimLeads, 0)"}},
 	reports: hookSet{"raftetcd.go", []hook{
 		{in: "MemoryStorage.CreateSnapshot", at: `ms\.snapshot\.Data = `, after: "simCreated(i)"},
 		{in: "raftLog", at: `storage\s`, after: "simFirst uint64"},
@@ -65,6 +68,7 @@ const dragonboatSaves, dragonboatRecovers = "node.doSave|node.doSaveSnapshot", "
 
 var dragonboat = raftLibrary{
 	files: []string{"nodehost.go", "node.go", "snapshotter.go"}, declares: []string{"NodeHost"}, constructor: "newNode",
+	leads: []hook{dragonboatLeads("NodeID", "ClusterID"), dragonboatLeads("ReplicaID", "ShardID")},
 	reports: hookSet{"raftdragonboat.go", []hook{
 		{in: dragonboatSaves, at: `n\.sm\.Save`, before: "simReport(SimSnapshotBegins, 0)"},
 		{in: dragonboatSaves, at: `n\.ss\.set\w*Index\(([\w.]+)`, before: "simReport(SimSnapshotTaken, $1)"},
@@ -72,6 +76,14 @@ var dragonboat = raftLibrary{
 		{in: dragonboatRecovers, at: `rec\.Initial\w*`, before: "simStep := simRecovers($0, rec.Index)"},
 		{in: dragonboatRecovers, at: `return ((?:ss\.I|i)ndex), nil`, before: "simRecovered(simStep, $1)"},
 	}},
+}
+
+// dragonboatLeads takes the names that a release has for a node and its group.
+func dragonboatLeads(node, group string) hook {
+	return hook{
+		in: "raftEventListener.LeaderUpdated", with: "info." + node, at: `info\.LeaderID`,
+		before: fmt.Sprintf("if info.LeaderID == info.%s { simReport(SimLeads, info.%s) }", node, group),
+	}
 }
 
 // HookedRaft is the package of a known Raft library.
@@ -100,6 +112,11 @@ func (l *raftLibrary) hook(p *parsedPackage) *HookedRaft {
 	reports, err := p.place(l.reports.hooks)
 	if err != nil {
 		return &HookedRaft{Constructor: l.constructor, Misfit: err}
+	}
+	for _, h := range l.leads {
+		if fitting, err := p.place([]hook{h}); err == nil {
+			reports = append(reports, fitting...)
+		}
 	}
 	frequent, err := p.place(l.frequent.hooks)
 	h := &HookedRaft{Files: p.with(append(reports, frequent...)), Constructor: l.constructor, Frequent: frequent != nil, Misfit: err}

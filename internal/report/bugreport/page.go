@@ -222,7 +222,9 @@ func expected(f record.Finding) string {
 		return "No server panics or exits by itself, and each server can start again from its disk."
 	case "server-not-ready", "no-progress", "no-final-reads":
 		return "After the faults have ended, each server starts, and the cluster responds to requests."
-	case "quorum-without-answer":
+	case "replica-behind":
+		return "After the faults have ended, each replica catches up with the others."
+	case "quorum-without-answer", "no-failover":
 		return "The cluster responds to requests while a majority of its servers works and is connected."
 	case "write-lost":
 		return "A write stays once a server has acknowledged it or shown its value."

@@ -95,7 +95,7 @@ type Behaviour struct {
 	AimsAtDiscards bool // without a known library, only a call that discards data ends a snapshot
 	SplitsWrites   bool // some seeds let the parts of a write arrive one after the other
 	Setups         bool // the profiles have the shares of nemesis/shares.go, and seeds have setups, busy clients and shorter bursts
-	Outages        bool // some seeds keep a minority of the servers out, and faults aim at a leader that raftsim finds without the key leads
+	Outages        bool // seeds keep minorities out, faults aim at a leader also without the key leads, and the final reads wait for the replicas
 	HarshProcesses bool // seeds let process ids return, pauses interrupt calls, and crash points kill a single child
 }
 

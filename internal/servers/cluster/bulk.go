@@ -22,7 +22,6 @@ type bulk struct {
 	lateJump time.Duration // see jumpTime
 	jumps    uint64        // that have moved the clocks
 	skipped  time.Duration // by these
-	readsOn  sim.Time      // see waitsForBulk: the referee waits until then
 	busyAt   sim.Time      // see watchDisks
 	limit    time.Duration // of the cost, for the current burst
 }
@@ -148,7 +147,6 @@ func (w *world) waitsForBulk(serversAreReady bool) bool {
 		return false
 	}
 	w.stage.Exempt(checker.ExemptLongRecovery)
-	w.bulk.readsOn = k.Now().Add(w.recovery() / 2)
-	k.ScheduleTimer(sim.Event{At: w.bulk.readsOn, To: stage.RefereeProc, Kind: stage.EventDeadline})
+	w.extendRecovery()
 	return true
 }

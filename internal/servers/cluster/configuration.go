@@ -124,6 +124,7 @@ var laterFields = []string{
 	"Plan.isolation", "Plan.watchesSkip", "Role.LeadsTerm", "Role.LeadsWith",
 	"Table.Extended", "Request.Extras", "verb.optional", "Plan.positions", "clientKind.positions", "clientKind.scanned",
 	"File.MaxDown", "Plan.watchesRepeat", "Plan.currentReads", "Plan.writes", "Role.Except", "Role.User", "verb.sorts",
+	"Role.NoFailover", "Role.NoLeader", "File.LeaderOnlyByLog",
 }
 
 // spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.

@@ -23,8 +23,10 @@ func (w *world) evidence() evidence.Counts {
 	c := evidence.Counts{
 		Runs: 1, ManyServers: evidence.One(w.config.Servers > 1), Formed: evidence.One(formed), Waited: uint64(w.window.waited),
 		WithFaults:    evidence.One(w.config.Faults.Timeout > 0),
-		WatchedLeader: evidence.One(w.file.LogsLeader()), HadLeader: evidence.One(w.hasHadLeader), LeaderChanges: w.leaders.changes,
+		WatchedLeader: evidence.One(w.needsLeader()), HadLeader: evidence.One(w.hasHadLeader), LeaderChanges: w.leaders.changes,
 	}
+	c.WithoutLeads = evidence.One(w.needsLeader() && !w.file.LogsLeader())
+	c.Leaderless = evidence.One(c.ManyServers > 0 && !w.file.FindsLeader())
 	c.WithRace = evidence.One(w.file.Choices[clusterfile.FlagRace] == "true")
 	for _, n := range w.nodes {
 		if n.isClient() {
@@ -167,25 +169,6 @@ func (s *System) upgradeChanges(r *clusterfile.Role) bool {
 		}
 	}
 	return false
-}
-
-// leaders counts how often another server has taken over in the formed cluster.
-type leaders struct {
-	changes uint64
-	all     []takeover
-}
-
-// takeover is the step at which a server became the newest leader.
-type takeover struct {
-	server sim.ProcID
-	step   uint64
-}
-
-func (w *world) countLeader(server sim.ProcID) {
-	if l := &w.leaders; w.window.formed() && len(l.all) > 0 && l.all[len(l.all)-1].server != server {
-		l.changes++
-	}
-	w.leaders.all = append(w.leaders.all, takeover{server: server, step: w.stage.Kernel.Steps()})
 }
 
 // mayReplace reports whether the run has an operator that can replace a server.

@@ -22,10 +22,31 @@ func (w *world) addInspector() *workload.Inspection {
 	w.stage.Clients = w.stage.Clients[:w.config.Plan.Clients] // so that no fault cuts it off
 	how := &workload.Inspection{Operation: r.Inspection.Operation, Every: w.file.Timeout, Life: w.lifeToInspect}
 	how.Covers = func(server sim.ProcID) bool { return w.node(workload.Inspector).asks(w.node(server)) }
+	how.AwaitsReplicas = w.switches.Outages && !w.switches.Control
+	how.IsReady = view{w}.Ready
+	how.IsJoining = func(server sim.ProcID) bool { return w.node(server).rejoins }
+	how.Leader = w.onlyLeader
 	if r.Requests != nil {
 		how.Read = r.Inspection.Read
 	}
 	return how
+}
+
+// onlyLeader is a workload.Inspection.Leader.
+func (w *world) onlyLeader() sim.ProcID {
+	if len(w.setups.groups) > 1 {
+		return 0
+	}
+	return w.knownLeader()
+}
+
+// waitsForReplicas is for the last deadline. It gives the clients more time if they have waited for a replica.
+func (w *world) waitsForReplicas() bool {
+	if !w.workload.Replicas.DelaysClients() {
+		return false
+	}
+	w.extendRecovery()
+	return true
 }
 
 // lifeToInspect is a workload.Inspection.Life.

@@ -42,7 +42,21 @@ func (r *Role) RaftCluster() string { return cmp.Or(r.LeadsWith, r.Name) }
 // LeadsText returns leads.log as the file has it.
 func (r *Role) LeadsText() string { return strings.ReplaceAll(r.LeadsLog, "$${", "${") }
 
+func aLeadsTable() valueType[table] {
+	f := formOf("leads", leadsKeys)
+	v := aTable(f)
+	v.words, v.schema = "table, or `false`", tableOr(f, aFlag().schema)
+	return v
+}
+
 func (f *File) readLeads(server table, r *Role) {
+	if hasLeader, isFlag := server.value(keyLeads.name).(bool); isFlag {
+		if hasLeader {
+			keyLeads.fail(server, `must be like { log = "became leader" }, or false; without this key, raftsim finds the leader itself`)
+		}
+		r.NoLeader = true
+		return
+	}
 	t := keyLeads.read(server)
 	r.LeadsLog = f.readPattern(t, keyLeadsLog)
 	r.LeadsTerm = f.readPattern(t, keyLeadsTerm)

@@ -34,9 +34,9 @@ var elections = Profile{
 	},
 }
 
-// canElect reports whether a file names the leader, and can have a majority without it.
+// canElect reports whether a file has a leader, and can have a majority without it.
 func canElect(f *clusterfile.File) bool {
-	return f.LogsLeader() && slices.Max(f.ServerCounts()) >= fewServers
+	return f.FindsLeader() && slices.Max(f.ServerCounts()) >= fewServers
 }
 
 func (d *Draw) serversThatElect() int {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/sim"
 )
@@ -100,7 +101,7 @@ func TestEachHundredSeedsHaveTheShares(t *testing.T) {
 	for first := uint64(0); first < 3000; first += 100 {
 		runs := map[string]int64{}
 		for seed := first; seed < first+100; seed++ {
-			runs[knobs(seed).profile(f).Name]++
+			runs[knobs(seed).profile(f, behaviour.Behaviour{}).Name]++
 		}
 		for name, weight := range weights {
 			if max(runs[name]-weight, weight-runs[name]) > 3 {

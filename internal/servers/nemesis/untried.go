@@ -22,7 +22,7 @@ func (u Untried) Text() string {
 	return "the setups " + strings.Join(u.Names, ", ")
 }
 
-// UntriedSetups returns nothing for a file that can never elect a leader: the evidence already asks for the key leads.
+// UntriedSetups returns nothing for a file that can never elect a leader.
 func UntriedSetups(f *clusterfile.File) (all []Untried) {
 	if !canElect(f) {
 		return nil

@@ -54,7 +54,7 @@ func checkKinds() []checkKind {
 		{name: "own checker", rules: evidence.Rules{"LIN/own-judge"}, start: newOwnCheck},
 		{name: "bulk writes", start: newBulkCheck},                                          // its violations have the rules of the keys
 		{name: "assertions", start: newAssertionCheck, promises: (*Plan).assertionPromises}, // each has a rule of its own
-		{name: "replicas", rules: evidence.Rules{"SMS/replicas-differ"}, start: newReplicaCheck},
+		{name: "replicas", rules: evidence.Rules{"SMS/" + replicasDiffer, "LIVE/" + replicaBehind}, start: newReplicaCheck},
 		{name: "progress", rules: evidence.Rules{"LIVE/quorum-without-answer"}, start: newProgressCheck},
 	}
 }

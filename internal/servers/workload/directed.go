@@ -6,6 +6,7 @@ package workload
 import (
 	"slices"
 
+	"raftsim/checker"
 	"raftsim/sim"
 )
 
@@ -29,6 +30,17 @@ func (r *Request) HasEnded() bool { return r.begun != nil && r.begun.ended != 0 
 
 // IsAnswered reports whether it has a response.
 func (r *Request) IsAnswered() bool { return r.begun != nil && r.begun.outcome == answered }
+
+// Name returns the operation of a request that has begun.
+func (r *Request) Name() string { return r.begun.Name }
+
+// Reason returns the error of a request that has ended without a response.
+func (r *Request) Reason() string { return r.begun.reason }
+
+// Evidence points to a request that has begun.
+func (r *Request) Evidence() checker.Evidence {
+	return checker.Evidence{}.With(r.begun.client, r.begun.Number)
+}
 
 // Direct gives a request to the next free client, in place of any earlier one. With nil, the clients only wait.
 func (w *Workload) Direct(r *Request) { w.isDirected, w.request = true, r }

@@ -32,6 +32,12 @@ type Inspection struct {
 	Covers func(server sim.ProcID) bool
 	// Read returns the state in the text of an answer. If it is nil, each answer is a State or a list of them.
 	Read func(text string) (State, error)
+
+	// With AwaitsReplicas, the final operations wait until the replicas have caught up. That needs the functions below.
+	AwaitsReplicas bool
+	IsReady        func(server sim.ProcID) bool
+	IsJoining      func(server sim.ProcID) bool // it has an empty disk, and may not be a member yet
+	Leader         func() sim.ProcID            // 0 unless the servers have reported one leader for all their state
 }
 
 // looksPerRound is how often the inspector asks for work within Inspection.Every. That also limits the further rounds.
@@ -48,6 +54,8 @@ type replicaCheck struct {
 	last   bool         // the clients are done
 	states states
 	errors errorCounts
+
+	wait replicaWait
 }
 
 func newReplicaCheck(base idleCheck, _ []check) check { return &replicaCheck{idleCheck: base} }
@@ -74,7 +82,7 @@ func (ch *replicaCheck) inspect(m *message) reply {
 		ch.server = 0
 	} else if ch.serves && ch.now() >= ch.due {
 		ch.queue, ch.due = ch.config.Servers, ch.now().Add(how.Every)
-		if ch.final {
+		if ch.final && !ch.wait.isUnderWay() {
 			ch.due = sim.Never
 		}
 	}
@@ -98,6 +106,7 @@ func (ch *replicaCheck) inspect(m *message) reply {
 // takeInspection takes the end of an inspection. An error is no violation, because the server may be starting.
 func (ch *replicaCheck) takeInspection(m *message) {
 	all, err := ch.statesIn(m)
+	ch.wait.take(ch.server, all, err)
 	if err != nil {
 		ch.errors.add(err.Error(), fmt.Sprintf("at %s: %.300v", stage.NameOf(ch.server), err))
 		ch.note(ch.server, kind.Inspected, fmt.Sprintf("does not show its state: %.200v", err), "error", fmt.Sprintf("%.200v", err), "mark", -1)

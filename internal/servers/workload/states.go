@@ -165,6 +165,10 @@ func (ch *replicaCheck) EndInspections() {
 	for d, found := t.nextDispute(); found; d, found = t.nextDispute() {
 		ch.reportDispute(d)
 	}
+	isOfLiveness := func(v checker.Violation) bool { return v.Property == checker.Liveness }
+	if v := ch.wait.violation; v != nil && !slices.ContainsFunc(ch.config.Run.Findings.All(), isOfLiveness) {
+		ch.config.Run.Findings.Add(*v)
+	}
 	if ch.asked > 0 && ch.counts.inspections == 0 {
 		ch.config.Run.Exempt(checker.ExemptOnlyErrors)
 	}

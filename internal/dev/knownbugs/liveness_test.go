@@ -1,0 +1,204 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/kind"
+	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/clusterfile"
+	"raftsim/scenarios"
+	"raftsim/scenarios/record"
+)
+
+const variantsOfClassic = `package main
+
+import (
+	"flag"
+	"time"
+)
+
+var variant = flag.String("variant", "", "")
+
+var wasAsked, began = false, time.Now()
+
+// isOld leaves out the reads that were under way at the start.
+func isOld() bool { return time.Since(began) > time.Second }
+
+// ignoresVote lets a server that needs all votes get through its first election.
+func (s *server) ignoresVote() bool {
+	isYoung := time.Now().Before(time.Date(2027, 1, 1, 0, 0, 15, 0, time.UTC))
+	return (*variant == "all-votes" || *variant == "joins-late" && isYoung) && len(s.votes) < 3
+}
+
+func (s *server) dropsEntries() bool {
+	return s.name == "n3" && (*variant == "stuck" || *variant == "cured-by-a-read" && !wasAsked)
+}
+`
+
+// variantOfClassic builds the classic server with further mistakes, and with correct ways that look like them.
+func variantOfClassic(t *testing.T, folder, variant string, change func(*clusterfile.Role)) *subject {
+	file := must(cluster.LoadFile(filepath.Join(folder, "cluster.toml")))
+	if change != nil {
+		change(file.Servers[0])
+	}
+	return must(buildSubject(t.Context(), file, "-variant="+variant))
+}
+
+func copyOfClassic(t *testing.T) (folder string) {
+	enterRoot(t)
+	folder = t.TempDir()
+	write := func(name, text string) {
+		if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.CopyFS(folder, os.DirFS(filepath.Join(benchData, "classic"))); err != nil {
+		t.Fatal(err)
+	}
+	write("variants.go", variantsOfClassic)
+	for _, edit := range []struct{ file, before, code string }{
+		{"members.go", "return 2*count > len(members)", `if *variant == "all-servers" { return count == len(members) }`},
+		{"election.go", "if s.majority(func(id string) bool { return s.votes[id] })", "if s.ignoresVote() { return }"},
+		{"election.go", "s.propose(entry{})", `if *variant == "no-first-entry" { s.broadcast(); return }`},
+		{"clients.go", "s.reads = append(s.reads, read{", "if s.termAt(s.lastIndex()) != s.term { s.propose(entry{}) }"},
+		{"follower.go", "if m.Snap != nil {", "if s.dropsEntries() { return }"},
+		{"clients.go", `r := serve(q)`, `wasAsked = wasAsked || pattern == "GET /kv/{key}" && isOld()`},
+	} {
+		text := string(must(os.ReadFile(filepath.Join(folder, edit.file))))
+		if !strings.Contains(text, edit.before) {
+			t.Fatalf("the classic server lacks %q", edit.before)
+		}
+		write(edit.file, strings.Replace(text, edit.before, edit.code+"\n"+edit.before, 1))
+	}
+	return folder
+}
+
+func withoutLeads(r *clusterfile.Role) { r.LeadsLog, r.LeadsTerm, r.LeadsUntil = "", "", "" }
+
+func signaturesOf(r *trial) string {
+	var all []string
+	for _, v := range r.violations {
+		all = append(all, v.Signature())
+	}
+	return strings.Join(all, " ")
+}
+
+func TestTheOthersMustServeWithoutAMinority(t *testing.T) {
+	folder := copyOfClassic(t)
+	for variant, want := range map[string]string{"": "", "joins-late": "", "all-servers": "LIVE/no-failover", "all-votes": "LIVE/no-failover"} {
+		for _, change := range []func(*clusterfile.Role){nil, withoutLeads} {
+			server := variantOfClassic(t, folder, variant, change)
+			for _, c := range casesOf(server, "minority", 2) {
+				r := must(server.run(c, scenarios.RunOptions{Record: true, NoRemarks: true}))
+				if got := signaturesOf(r); got != want || r.result.Evidence.Rules.Of("LIVE/no-failover") == 0 {
+					t.Fatalf("%q, seed %d: got %q, want %q; the setups were %v", variant, c.Seed, got, want, r.result.Evidence.SetupsCompleted)
+				}
+				if want != "" && !strings.Contains(r.violations[0].Detail, "add failover = false to [[server]]") {
+					t.Errorf("the violation does not name the key: %s", r.violations[0].Detail)
+				}
+				if again := must(server.runRecorded(c.Explicit(r.result.Recorded))); again.digest != r.digest {
+					t.Errorf("%q, seed %d has the digest %x, and its explicit case %x", variant, c.Seed, r.digest, again.digest)
+				}
+			}
+		}
+	}
+}
+
+func runNewest(t *testing.T, s *subject, window, lines string) *trial {
+	const text = "-- case.toml --\nversion = 1\nscenario = 'calm'\nseed = 1\nbase = 'noise 1'\nworkload.clients = 3\nworkload.keys = 2\n" +
+		"workload.application = 'native'\ncluster.nodes = 3\nworkload.operation_timeout = '1s'\nworkload.attempt_timeout = '1s'\nrun.liveness_timeouts = 9\nrun.behaviour = %d\nrun.window = '%s'\n-- overrides --\n%s\n"
+	file := must(s.catalogue.ParseSeedFile("a.seed", fmt.Appendf(nil, text, behaviour.Newest, window, lines)))
+	return must(s.run(file.Case, scenarios.RunOptions{Record: true, NoRemarks: true}))
+}
+
+func TestAMinorityAccusesOnlyIfTheOthersWork(t *testing.T) {
+	folder := copyOfClassic(t)
+	const line = "formed = yes\nminority-kill #1 = at 1s with n1\n"
+	noFailover := func(r *clusterfile.Role) { r.NoFailover = true }
+	for name, c := range map[string]struct {
+		variant, lines, want string
+		change               func(*clusterfile.Role)
+	}{
+		"the line alone":         {variant: "all-servers", lines: line, want: "LIVE/no-failover"},
+		"failover = false":       {variant: "all-servers", lines: line, change: noFailover},
+		"a second server is out": {variant: "all-servers", lines: line + "pause n2 #0 = at 3s for 50s"},
+		"a disk hangs":           {variant: "all-servers", lines: line + "stall n2 #0 = at 3s for 50s"},
+	} {
+		if got := signaturesOf(runNewest(t, variantOfClassic(t, folder, c.variant, c.change), "4s", c.lines)); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestReplicasMustCatchUp(t *testing.T) {
+	folder := copyOfClassic(t)
+	const lines = "inspections = yes\ncrash-at n3 #0 = at 1s for 5s"
+	for variant, want := range map[string]string{"": "", "stuck": "LIVE/replica-behind", "cured-by-a-read": "LIVE/replica-behind"} {
+		for _, change := range []func(*clusterfile.Role){nil, withoutLeads} {
+			if got := signaturesOf(runNewest(t, variantOfClassic(t, folder, variant, change), "2s", lines+"\nformed = yes")); got != want {
+				t.Errorf("%q: got %q, want %q", variant, got, want)
+			}
+		}
+	}
+}
+
+// Such a leader does not know after a restart what is committed, so it stays behind its followers until a client asks it.
+func TestALeaderWithoutAFirstEntryIsNotBehind(t *testing.T) {
+	server := variantOfClassic(t, copyOfClassic(t), "no-first-entry", nil)
+	r := runNewest(t, server, "2s", "formed = yes\ninspections = yes\nelect #1 = at 1999ms k0 times 1 restart same clocks")
+	if r.result.Verdict != scenarios.Pass {
+		t.Errorf("%v: %v", r.result.Verdict, r.violations)
+	}
+	if err := r.recordEvents(); err != nil {
+		t.Fatal(err)
+	}
+	events := r.record.Events
+	events = events[slices.IndexFunc(events, func(e record.Event) bool { return e.Kind == "listens" }):]
+	if first := events[slices.IndexFunc(events, func(e record.Event) bool { return e.Kind == kind.Invoked })]; !strings.Contains(first.Text, "put k0") {
+		t.Errorf("the leader was not behind, because the first operation after the faults is %q", first.Text)
+	}
+}
+
+func TestRaftsimFindsTheLeaderWithoutTheKey(t *testing.T) {
+	enterRoot(t)
+	for name, event := range map[string]string{"classic/none": "guessed-leader", "hkv/none": kind.Led, "ekv/none": kind.Led} {
+		s := must(selectSuites([]string{name}))[0]
+		s.withoutLeads = true
+		server := must(s.open(t.Context(), noBug))
+		var winner, found string
+		var wins, hits int
+		for _, e := range must(server.runRecorded(casesOf(server, "winners", 1)[0])).record.Events {
+			switch {
+			case strings.Contains(e.Text, "became leader") || strings.Contains(e.Text, "entering leader state"):
+				wins++
+				winner = fmt.Sprint(e.Proc)
+			case e.Kind == event:
+				found = fmt.Sprint(e.Proc)
+			}
+			if winner != "" && winner == found {
+				hits++
+				winner, found = "", ""
+			}
+		}
+		if wins < 5 || 4*hits < 3*wins {
+			t.Errorf("%s: raftsim has found %d of %d winners", name, hits, wins)
+		}
+	}
+}
+
+func TestFigure8NeedsNoKey(t *testing.T) {
+	enterRoot(t)
+	server := classicWith(t, "oldterm", func(f *clusterfile.File) { withoutLeads(f.Servers[0]) })
+	fails := func(c *scenarios.Case) bool {
+		return len(must(server.run(c, scenarios.RunOptions{NoRemarks: true})).violations) > 0
+	}
+	if !slices.ContainsFunc(casesOf(server, "winners", 40), fails) {
+		t.Error("no seed shows the bug")
+	}
+}

@@ -1,0 +1,201 @@
+package cluster
+
+// The setups minority-kill, minority-power and minority-cut, and their rule: while a minority of a kind is out, and all other
+// servers work, a read and a write must get a response within the key recovery.
+//
+// A server can be ready long before it has joined the others or caught up with them. So the first miss of a series is no
+// violation: the minority comes back, the cluster gets a whole recovery, and the setup is repeated.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/faults"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/workload"
+	"raftsim/sim"
+)
+
+const ruleNoFailover = "no-failover"
+
+// minorities is the state of these setups in a series.
+type minorities struct {
+	hasRested bool // the cluster has had its whole recovery
+	isOver    bool // further lines would only wait in vain
+}
+
+// outage is the time in which one minority is out.
+type outage struct {
+	side   faults.Side
+	fault  sim.Purpose
+	served bool
+	missed *workload.Request // the last one without a response, if the servers are to blame
+}
+
+// takeMinorityOut reports whether the line has had a verdict.
+func (p *player) takeMinorityOut(line sim.Disturbance) bool {
+	first, fault := nemesis.FirstOfMinority(line.Value), nemesis.FaultOfMinority(line.Key.Purpose())
+	for p.awaitWholeCluster() {
+		leader, began := p.Leader(), p.now()
+		o := p.beginOutage(cmp.Or(first, leader), fault)
+		if o.side == 0 {
+			return false
+		}
+		p.demandService(&o)
+		if o.missed != nil && p.minorities.hasRested {
+			p.findNoFailover(o)
+		}
+		p.endOutage(o)
+		if o.missed == nil || p.minorities.hasRested {
+			const leastTimeouts = 2
+			p.sleep(max(leastTimeouts*p.file.Timeout, min(p.now().Sub(began), p.recovery()/2))) // retries have slowed down meanwhile
+			return o.served || o.missed != nil
+		}
+		p.say(0, "the cluster gets %v to settle, and then another try", p.recovery())
+		p.minorities.hasRested = true
+		p.sleep(p.recovery())
+		if o.side.Has(leader) {
+			first = 0
+		}
+	}
+	return false
+}
+
+// awaitWholeCluster reports whether all servers work, and have responded to a read and a write.
+func (p *player) awaitWholeCluster() bool {
+	if p.minorities.isOver {
+		return false
+	}
+	p.restoreCalm()
+	isWhole := p.wait(p.recovery(), func() bool { return !p.rolling.active && p.workload.Serves() && p.worksWithout(0) })
+	p.minorities.isOver = !isWhole || p.firstUnanswered(0) != nil
+	return !p.minorities.isOver
+}
+
+// worksWithout reports whether all servers outside a side are ready, reach each other, and have no excuse.
+func (w *world) worksWithout(side faults.Side) bool {
+	working := w.connected()
+	isHindered := func(n *node) bool { return !side.Has(n.Proc) && !slices.Contains(working, n) }
+	return !slices.ContainsFunc(w.servers(), isHindered) && len(w.memberships) == 0 && !w.hasLastingFault()
+}
+
+// beginOutage takes a server out, and as many of the next ones as its kind can do without.
+func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
+	o := outage{fault: fault}
+	if first == 0 || !p.node(first).role.OwesFailover(p.file.Lineup(p.config.Servers)) {
+		return o
+	}
+	voters := p.votersWith(first)
+	most := min((voters.Len()-1)/2, int(cmp.Or(p.file.MaxDown, clusterfile.MostDown)))
+	for _, server := range append([]sim.ProcID{first}, p.after(first, voters&^faults.SideOf(first))...)[:most] {
+		if !p.node(server).role.NoFailover && !p.spares(server, fault) {
+			o.side |= faults.SideOf(server)
+		}
+	}
+	if fault == nemesis.PurposeRepartition {
+		p.cut(o.side)
+		return o
+	}
+	for _, server := range p.after(0, o.side) {
+		p.restart(server, fault)
+		p.node(server).CancelRestart()
+	}
+	return o
+}
+
+func (p *player) endOutage(o outage) {
+	p.cut(0)
+	for _, server := range p.after(0, o.side) {
+		if n := p.node(server); !n.up() && !n.GivenUp() && !p.faultsEnded {
+			n.ScheduleRestart(0)
+		}
+	}
+}
+
+// demandService gives no verdict if another fault comes in between, or if the clients do not make the requests.
+func (p *player) demandService(o *outage) {
+	lastFault, starts := p.striking, p.counts.Restarts
+	unanswered := p.firstUnanswered(o.side)
+	isUndisturbed := p.striking == lastFault && p.counts.Restarts == starts && p.worksWithout(o.side)
+	switch {
+	case unanswered == nil:
+		o.served = true
+		p.say(0, "the servers have responded to a read and a write without %v", o.side)
+	case isUndisturbed && unanswered.HasEnded() && !p.isCutShort():
+		o.missed = unanswered
+	}
+}
+
+// firstUnanswered asks the servers outside a side in turn, for a read and then for a write. It returns nil when both have a
+// response. It gives up only when a request that began after the recovery has failed at each server.
+func (p *player) firstUnanswered(out faults.Side) *workload.Request {
+	servers := p.askedOutside(out)
+	deadline, late := p.now().Add(p.recovery()), 0
+	r, failures := workload.Request{}, 0
+	for len(servers) > 0 {
+		if p.now() >= deadline {
+			late++
+		}
+		r.Server = servers[failures%len(servers)]
+		sent := p.send(r)
+		hasEnded := sent.HasBegun() && p.wait(p.workload.ClosingTime(), sent.HasEnded)
+		switch {
+		case sent.IsAnswered() && r.IsWrite:
+			return nil
+		case sent.IsAnswered():
+			r.IsWrite, late = true, 0
+		case !hasEnded, late == len(servers):
+			return sent
+		default:
+			failures++
+			p.sleep(p.file.Timeout / 2)
+		}
+	}
+	return &r
+}
+
+// askedOutside returns the servers outside a side that some client asks.
+func (w *world) askedOutside(side faults.Side) (all []sim.ProcID) {
+	clients := w.nodes[w.config.Servers:][:w.config.Plan.Clients]
+	for _, n := range w.servers() {
+		if !side.Has(n.Proc) && slices.ContainsFunc(clients, func(c *node) bool { return c.asks(n) }) {
+			all = append(all, n.Proc)
+		}
+	}
+	return all
+}
+
+func (p *player) findNoFailover(o outage) {
+	p.minorities.isOver = true
+	p.noteStandstill()
+	how := "down"
+	if o.fault == nemesis.PurposeRepartition {
+		how = "cut off"
+	}
+	v := checker.Violation{Property: checker.Liveness, Rule: ruleNoFailover, Against: o.missed.Evidence()}
+	v.Parts.Advice = fmt.Sprintf(". If your system has no failover by design, add %s = false to [[server]] in %s", clusterfile.KeyFailover, p.file.Name())
+	v.Detail = fmt.Sprintf("with only %v %s, the other servers gave no response to %s for %v. The last error was %.200q%s",
+		o.side, how, o.missed.Name(), p.recovery(), o.missed.Reason(), v.Parts.Advice)
+	p.add(v)
+}
+
+// addMinorityEvidence says whether a run with faults has checked that rule, and why none can.
+func (w *world) addMinorityEvidence(c *evidence.Counts) {
+	if !slices.ContainsFunc(w.servers(), func(n *node) bool { return len(n.raftCluster()) >= clusterfile.FewestWithSpare }) {
+		return
+	}
+	need := evidence.Need{Name: "fault-tolerance", Text: "service while a minority is out", Met: w.setups.outages, Optional: true}
+	switch {
+	case slices.ContainsFunc(w.servers(), func(n *node) bool { return n.role.NoFailover }):
+		need.Help, need.Met = clusterfile.KeyFailover+" = false turns it off", 0
+	case nemesis.TriesMinorities(w.file):
+		need.Help = fmt.Sprintf("one seed in %d checks it", nemesis.MinorityPeriod)
+	default:
+		need.Help = "permit kill, power or partition"
+	}
+	c.AddNeed(need)
+}
