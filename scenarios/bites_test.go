@@ -8,7 +8,7 @@ import (
 	"raftsim/raft/server"
 )
 
-// machineBites are pauses, and faults of clocks.
+// machineBites are pauses, restarts of clients, and faults of clocks.
 func machineBites() (all []bite) {
 	delayed := func(r *Result) uint64 { return r.Counts.Delayed }
 	elections := func(r *Result) uint64 { return r.Counts.Elections }
@@ -19,6 +19,7 @@ func machineBites() (all []bite) {
 		{fault: "pause n1 #0 = at 600ms for 400ms", effect: elections},
 		{fault: "pause n1 #0 = at 600ms for 20ms", effect: delayed},
 		{fault: "pause n2 #0 = at 600ms for 1s", effect: delayed},
+		{fault: "restart-client c1 t9 = 1ms", effect: func(r *Result) uint64 { return r.Counts.Operations.Abandoned }},
 		{fault: "pause n3 #999 = at 1.9s for 100h", effect: faultCount(faults.PurposePause)},
 		{fault: "suspend n1 #0 = at 600ms for 400ms", effect: elections},
 		{fault: "suspend n2 #0 = at 600ms for 20ms", effect: delayed},

@@ -23,10 +23,11 @@ func withoutOption() map[string]string {
 	const identity, strategy = "it identifies the process", "routing.strategy decides it when the run begins"
 	return map[string]string{
 		"raft.Config.ID": identity, "client.Config.Client": identity, "front.Config.ID": identity,
-		"client.Config.LastSeq":  "clients do not restart with an old id",
-		"client.Config.Servers":  strategy,
-		"client.Config.Locate":   strategy,
-		"server.Config.Announce": strategy, "client.Config.Registries": strategy,
+		"client.Config.LastSeq":     "servers do not see it",
+		"client.Config.FirstNumber": "each start of a simulated client has its own",
+		"client.Config.Servers":     strategy,
+		"client.Config.Locate":      strategy,
+		"server.Config.Announce":    strategy, "client.Config.Registries": strategy,
 		"front.Config.Mode": strategy, "front.Config.Servers": strategy,
 		"front.Config.Discover":  "routing.refresh decides it when the run begins",
 		"server.Config.NewCore":  "Scenario.NewCore sets it",

@@ -303,6 +303,10 @@ func makeEverythingAt(p pace, seed uint64, profile faults.Profile) *Case {
 		// would ask all former members in turn, and perhaps only two of six would still be members.
 		o.Routing.Refresh = knobs{seed}.duration("routing.refresh", o.Cluster.ElectionTimeout, 10*o.Cluster.ElectionTimeout)
 	}
+	hasFaults := c.Options.Faults.ClockDrift > 0
+	if k := (knobs{seed}); hasFaults && k.chance("workload.restart any", 1, 10) {
+		c.Options.Workload.Restart = pick(k, "workload.restart", []sim.Ratio{{Num: 1, Den: 30}, {Num: 1, Den: 10}, {Num: 1, Den: 3}}, 1, 1, 1)
+	}
 	return c
 }
 

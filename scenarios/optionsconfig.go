@@ -40,8 +40,8 @@ func (c *Case) config(app workload.Application) world.Config {
 			LeaseReads: o.Cluster.LeaseReads, MaxClockDriftPPM: o.Cluster.ClockDrift,
 		},
 		Transition: world.Transition(slices.Index(world.TransitionNames(), o.Cluster.Transition)), Impatient: o.Cluster.Impatient,
-		KeepDisks: o.Cluster.KeepDisks,
-		Spares:    o.Cluster.Spares, Memberships: plan, ApplyDelay: o.Cluster.ApplyDelay, ChangeOptions: o.Cluster.ChangeOptions, StepCost: o.Cluster.StepCost, ApplyCost: o.Cluster.ApplyCost, Slowness: o.slowness(), EntryTime: o.entryTime(), Settle: o.Run.Settle, DecodeDisks: o.Run.DecodeDisks,
+		KeepDisks: o.Cluster.KeepDisks, RestartClients: o.Workload.Restart,
+		Spares: o.Cluster.Spares, Memberships: plan, ApplyDelay: o.Cluster.ApplyDelay, ChangeOptions: o.Cluster.ChangeOptions, StepCost: o.Cluster.StepCost, ApplyCost: o.Cluster.ApplyCost, Slowness: o.slowness(), EntryTime: o.entryTime(), Settle: o.Run.Settle, DecodeDisks: o.Run.DecodeDisks,
 		Server: server.Config{
 			SegmentBytes: int64(o.Cluster.SegmentBytes), SnapshotEntries: o.snapshotEntries(), SessionTTL: o.Cluster.SessionTTL,
 			AsyncApply: o.Cluster.AsyncApply, ApplyBatch: o.Cluster.ApplyBatch, Reforward: o.Cluster.Reforward, HoldBack: o.Cluster.HoldBack,

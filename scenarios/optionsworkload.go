@@ -35,6 +35,7 @@ type Workload struct {
 	GiveUpDropped    bool          `toml:"give_up_dropped" doc:"a client gives up a command if its only attempt was reported as lost; the command must not take effect later"`
 	RetryDelay       time.Duration `toml:"retry_delay" doc:"pause of a client after a refusal that names no other server, at most attempt_timeout; 0s: an eighth of attempt_timeout"`
 	MaxRedirects     int           `toml:"max_redirects" doc:"most redirects that a client follows in a row without a pause; 0: the number of servers"`
+	Restart          sim.Ratio     `toml:"restart" doc:"probability that a client restarts with the same id after it has begun an operation"`
 }
 
 // pauseMax is the longest time between two operations. Runs are not longer.

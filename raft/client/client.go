@@ -12,6 +12,8 @@
 //   - An attempt is one request for an operation. All attempts of an operation have the same client
 //     and number, so the session executes a command at most once, however many attempts enter the
 //     log. The commands of a session take effect in the order of their numbers.
+//   - A start is the life of one Client. A program may start again with the same id, and needs to
+//     store nothing for that. Its requests have other numbers than its operations ([Generation]).
 //
 // # How operations end
 //
@@ -34,7 +36,7 @@
 //
 // # Which server is next
 //
-// Nothing is random: the same events lead to the same choices.
+// This is not random: the same events lead to the same choices.
 //
 //   - After a redirect, the server that it names, at once. After Config.MaxRedirects in a row, as
 //     after "unavailable". The same holds for "dropped" with a hint.
@@ -63,7 +65,7 @@ import (
 // it), but no other method that changes the client. SendRequest must not call the client.
 type Env interface {
 	// SendRequest sends r to a server. The request may get lost. r and its command are valid only
-	// during the call.
+	// during the call. r.Seq is the number for servers, and not the one that Begin has returned.
 	SendRequest(server uint64, r *Request)
 	// Completed reports that the operation r.Seq took effect exactly once, with r.Result, or that
 	// the read was answered. r is valid only during the call.
@@ -141,6 +143,35 @@ type Counters struct {
 	Met     uint64 // servers learned from hints that were on no list
 }
 
+// Add adds other to c.
+func (c *Counters) Add(other Counters) {
+	c.Operations += other.Operations
+	c.Reads += other.Reads
+	c.Completed += other.Completed
+	c.Abandoned += other.Abandoned
+	c.Expired += other.Expired
+	c.TooLarge += other.TooLarge
+	c.Opened += other.Opened
+	c.Attempts += other.Attempts
+	c.Detours += other.Detours
+	c.Redirects += other.Redirects
+	c.Bounced += other.Bounced
+	c.Busy += other.Busy
+	c.Unavailable += other.Unavailable
+	c.Dropped += other.Dropped
+	c.Timeouts += other.Timeouts
+	c.Ignored += other.Ignored
+	c.Lookups += other.Lookups
+	c.LookupTimeouts += other.LookupTimeouts
+	c.Misled += other.Misled
+	c.Rereads += other.Rereads
+	c.Learnt += other.Learnt
+	c.Met += other.Met
+	for read, n := range other.Answered {
+		c.Answered[read] += n
+	}
+}
+
 // Client is one client. Create it with New; the zero value is not usable.
 type Client struct {
 	cfg     Config
@@ -148,6 +179,10 @@ type Client struct {
 	seq     uint64 // the last number used
 	seen    uint64 // the highest log index in any answer
 	sending bool   // inside Env.SendRequest
+
+	offset   uint64  // added to the numbers of new operations in their requests
+	outgoing Request // scratch
+	incoming Reply   // scratch
 
 	given     []uint64 // the servers last set by the host
 	listed    uint64   // the index of the newest list of members
@@ -189,6 +224,7 @@ func (c *Client) Reset(cfg Config) error {
 		cfg:    cfg,
 		now:    math.MinInt64,
 		seq:    cfg.LastSeq,
+		offset: firstOffset(&cfg),
 		given:  given,
 		routes: routes{cursor: cursor, reader: cursor, home: cfg.Servers[cursor], rest: c.routes.rest},
 		ops:    c.ops[:0],
@@ -288,6 +324,8 @@ func (c *Client) HandleReply(now int64, r *Reply, env Env) {
 		c.complete(i, r, env)
 	case r.Status == ReplyExpired && op.request.Kind == KindCommand:
 		c.expire(i, env)
+	case r.Status == ReplyTaken && op.request.Kind == KindOpen:
+		c.renumber(i, r.Used, env)
 	case !current:
 		c.counters.Ignored++
 	case c.misled(op, r):
@@ -376,7 +414,7 @@ func (c *Client) Outstanding() int {
 	return len(c.ops)
 }
 
-// LastSeq returns the highest sequence number used so far.
+// LastSeq returns the highest number of an operation so far.
 func (c *Client) LastSeq() uint64 { return c.seq }
 
 // Session returns the id of the session that the next command will use, or 0 if the client must

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"math"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -142,7 +143,7 @@ func serverBytes(servers []uint64) (b []byte) {
 }
 
 func (w *witness) Completed(r *Reply) {
-	if r != w.handling || r.Status != ReplyOK {
+	if !reflect.DeepEqual(r, w.handling) || r.Status != ReplyOK {
 		w.t.Fatalf("completed by %v, while handling %v", r, w.handling)
 	}
 	w.counts.Completed++
@@ -203,6 +204,7 @@ func drawConfig(t *rapid.T) Config {
 		Monotonic:      rapid.Bool().Draw(t, "monotonic"),
 		Spread:         rapid.Bool().Draw(t, "spread"),
 	}
+	cfg.FirstNumber = cfg.LastSeq + 1
 	if rapid.Bool().Draw(t, "ends") {
 		cfg.OperationTimeout = cfg.AttemptTimeout * time.Duration(rapid.Int64Range(1, 5).Draw(t, "operation timeout"))
 	}
@@ -414,7 +416,7 @@ func (e *inbox) open(c *Client, now int64) {
 }
 
 func testConfig() Config {
-	return Config{Client: 1, Servers: []uint64{1, 2, 3}, AttemptTimeout: time.Second}
+	return Config{Client: 1, FirstNumber: 1, Servers: []uint64{1, 2, 3}, AttemptTimeout: time.Second}
 }
 
 func mustNew(t testing.TB, cfg Config) *Client {

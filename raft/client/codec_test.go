@@ -121,7 +121,8 @@ func TestRejected(t *testing.T) {
 		{"opened with a result", func(r *Reply) { r.Session = 7 }, ErrOpened},
 		{"expired with a session", func(r *Reply) { r.Status, r.Session, r.Result = ReplyExpired, 7, nil }, ErrOpened},
 		{"too large", func(r *Reply) { r.Status, r.Index, r.Result = ReplyTooLarge, 0, nil }, nil},
-		{"status 9", func(r *Reply) { r.Status = 9 }, ErrStatus},
+		{"status 10", func(r *Reply) { r.Status = 10 }, ErrStatus},
+		{"taken", func(r *Reply) { r.Status, r.Index, r.Result, r.Used = ReplyTaken, 0, nil, 7<<32 }, nil},
 		{"who", func(r *Reply) { r.Status, r.Index, r.Result, r.Term = ReplyWho, 0, nil, 6 }, nil},
 		{"who with members", func(r *Reply) {
 			r.Status, r.Index, r.Result, r.Members = ReplyWho, 0, nil, AppendMembers(nil, 9, []uint64{1, 2}, []uint64{2, 3})

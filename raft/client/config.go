@@ -9,12 +9,16 @@ import (
 // Config configures a client. All durations are in the time that the host passes in as `now`, in
 // nanoseconds.
 type Config struct {
-	// Client is the client's id, from 1. Each client needs its own id. A client that restarts with
-	// an old id must set LastSeq, or the servers take its first operations for duplicates.
+	// Client is the client's id, from 1. Clients that run at the same time need different ids. A
+	// client may restart with its old id.
 	Client uint64
-	// LastSeq is the highest sequence number ever used with this id, or 0 for a new id. The client
-	// continues with the next one.
+	// LastSeq is the number after which the client numbers its operations. Servers do not see it.
 	LastSeq uint64
+	// FirstNumber is the number in the first request. 0: a random one, which tells this start from
+	// earlier ones. Set it only in tests and simulations that must repeat exactly. The lower 32 bits
+	// of the numbers must then differ from those of all earlier starts with this id. Only the first
+	// start may begin below GenerationSize.
+	FirstNumber uint64
 	// Servers are the ids of the servers, from 1, in the order of rotation: at least one, without
 	// duplicates. A client begins with server number Client modulo len(Servers), so that clients
 	// begin with different ones.

@@ -228,7 +228,7 @@ func play(t *rapid.T, noDedupe bool) (*cluster, error) {
 	c.sessions = statemachine.NewSessions(c.machine, ttl)
 	for i := range 2 {
 		cfg := client.Config{
-			Client: uint64(i + 1), Servers: []uint64{1, 2, 3}, AttemptTimeout: 10, RetryDelay: 1,
+			Client: uint64(i + 1), FirstNumber: 1, Servers: []uint64{1, 2, 3}, AttemptTimeout: 10, RetryDelay: 1,
 			Window: rapid.SampledFrom([]int{1, 4}).Draw(t, "window"),
 		}
 		if rapid.Bool().Draw(t, "gives up") {

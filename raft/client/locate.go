@@ -65,7 +65,7 @@ func (c *Client) lookUp(env Env) {
 	l := &c.lookup
 	l.attempt++
 	l.answers, l.leader, l.term, l.late, l.pause = 0, 0, 0, false, false
-	l.request = Request{Kind: KindWho, Client: c.cfg.Client, Seq: l.seq, Attempt: l.attempt}
+	l.request = Request{Kind: KindWho, Client: c.cfg.Client, Seq: l.seq + c.offset, Attempt: l.attempt}
 	c.sending = true
 	if c.cfg.Locate == LocateRegistry {
 		l.late = true
@@ -89,7 +89,7 @@ func (c *Client) told(r *Reply, env Env) {
 	if r.Client == c.cfg.Client {
 		c.learn(r.Members)
 	}
-	if l.seq == 0 || l.pause || r.Client != c.cfg.Client || r.Seq != l.seq || r.Attempt != l.attempt {
+	if l.seq == 0 || l.pause || r.Client != c.cfg.Client || r.Seq != l.request.Seq || r.Attempt != l.attempt {
 		if c.cfg.Refresh == 0 {
 			c.counters.Ignored++
 		}

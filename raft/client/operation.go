@@ -24,6 +24,7 @@ const maxGivenUp = 4
 // operation is an outstanding operation.
 type operation struct {
 	request   Request // the latest attempt; the buffer of the command is reused
+	offset    uint64  // added to the numbers of request when it is sent
 	phase     phase
 	busy      bool   // the last reply was busy
 	redirects int    // redirects followed in a row
@@ -48,6 +49,7 @@ func (c *Client) add(kind Kind, read ReadKind, command []byte) int {
 	r.Kind, r.Read, r.Client, r.Seq, r.Attempt = kind, read, c.cfg.Client, c.seq, 0
 	r.Session, r.Prev, r.Ack, r.Index, r.Via = 0, 0, 0, 0, 0
 	r.Command = append(r.Command[:0], command...)
+	op.offset = c.offset
 	op.phase, op.busy, op.redirects = phaseHeld, false, 0
 	op.server, op.asked = c.routes.begin(&c.cfg, read, c.now), [remembered]uint64{}
 	op.place = c.routes.place(read)
@@ -63,10 +65,10 @@ func (c *Client) remove(i int) {
 	c.ops = c.ops[:i]
 }
 
-// find returns the index of an operation, or -1.
+// find returns the index of the operation whose requests have this number, or -1.
 func (c *Client) find(seq uint64) int {
 	for i := range c.ops {
-		if c.ops[i].request.Seq == seq {
+		if c.ops[i].number() == seq {
 			return i
 		}
 	}
@@ -109,6 +111,7 @@ func (op *operation) over(now int64) bool { return now >= op.end && op.end != ma
 
 // join adds a command to the current session, after all earlier ones.
 func (c *Client) join(op *operation) {
+	op.offset = c.offset
 	op.request.Session = c.session
 	op.request.Prev = c.last
 	c.last = op.request.Seq
@@ -143,8 +146,8 @@ func (c *Client) attempt(i int, env Env) {
 	op.wake = later(c.now, int64(c.cfg.AttemptTimeout))
 	c.counters.Attempts++
 	c.sending = true
-	env.SendRequest(op.server, &op.request)
-	c.reread(op.server, op.request.Seq, env)
+	c.send(op, env)
+	c.reread(op.server, op.number(), env)
 	c.sending = false
 }
 
@@ -161,14 +164,17 @@ func (c *Client) complete(i int, r *Reply, env Env) {
 	c.seen = max(c.seen, r.Index)
 	c.fruitless = 0
 	opened, read := op.request.Kind == KindOpen, op.request.Read
+	c.incoming = *r
+	c.incoming.Seq = op.request.Seq
 	c.remove(i)
 	if opened {
-		c.opened(r, env)
+		c.opened(&c.incoming, env)
 		return
 	}
 	c.counters.Completed++
 	c.counters.Answered[read]++
-	env.Completed(r)
+	env.Completed(&c.incoming)
+	c.incoming.Result = nil // it belongs to the host
 }
 
 // opened sends the commands that waited for a session, in the order of their numbers. It leaves out

@@ -36,6 +36,9 @@ const (
 	// ReplyWho answers KindWho. Leader is the server's guess of the leader (0: unknown), and Term
 	// is the server's term.
 	ReplyWho ReplyStatus = 8
+	// ReplyTaken: an opening is not accepted, because the client's id has a session of the same
+	// generation or a later one. Used is the highest settled number of that session.
+	ReplyTaken ReplyStatus = 9
 )
 
 func (s ReplyStatus) String() string {
@@ -56,6 +59,8 @@ func (s ReplyStatus) String() string {
 		return "too-large"
 	case ReplyWho:
 		return "who"
+	case ReplyTaken:
+		return "taken"
 	}
 	return fmt.Sprintf("ReplyStatus(%d)", uint8(s))
 }
@@ -73,11 +78,13 @@ type Reply struct {
 
 	Term    uint64  // ReplyWho: the server's term; else 0
 	Members Members // ReplyWho: the members as known by the server; else empty
+	Used    uint64  // ReplyTaken: the client must continue in a later generation than this number's; else 0
 	Via     uint64  // the front end that the reply returns through, copied from the request
 }
 
 // replyHeader is the size of the fields before the result or the members: client, seq, attempt,
-// status, leader, index (ReplyWho: term) and session, little endian. Via follows them if it is set.
+// status, leader, index (ReplyWho: term; ReplyTaken: used) and session, little endian. Via follows
+// them if it is set.
 const replyHeader = 8 + 8 + 4 + 1 + 8 + 8 + 8
 
 // AppendReply appends the encoding of r. It does not check r; DecodeReply does.
@@ -89,6 +96,8 @@ func AppendReply(dst []byte, r *Reply) []byte {
 	dst = binary.LittleEndian.AppendUint64(dst, r.Leader)
 	if r.Status == ReplyWho {
 		dst = binary.LittleEndian.AppendUint64(dst, r.Term)
+	} else if r.Status == ReplyTaken {
+		dst = binary.LittleEndian.AppendUint64(dst, r.Used)
 	} else {
 		dst = binary.LittleEndian.AppendUint64(dst, r.Index)
 	}
@@ -127,6 +136,9 @@ func DecodeReply(b []byte, r *Reply) error {
 		d.Term, d.Index = d.Index, 0
 		d.Members, d.Result = Members(d.Result), nil
 	}
+	if d.Status == ReplyTaken {
+		d.Used, d.Index = d.Index, 0
+	}
 	switch {
 	case d.Client == 0:
 		return ErrClient
@@ -134,7 +146,7 @@ func DecodeReply(b []byte, r *Reply) error {
 		return ErrSeq
 	case d.Attempt == 0:
 		return ErrAttempt
-	case d.Status < ReplyOK || d.Status > ReplyWho:
+	case d.Status < ReplyOK || d.Status > ReplyTaken:
 		return ErrStatus
 	case d.Status == ReplyRedirect && d.Leader == 0:
 		return ErrLeader
@@ -167,6 +179,9 @@ func (r *Reply) AppendText(dst []byte) []byte {
 	}
 	if r.Status == ReplyWho {
 		dst = r.Members.appendText(strconv.AppendUint(append(dst, ", term "...), r.Term, 10))
+	}
+	if r.Status == ReplyTaken {
+		dst = strconv.AppendUint(append(dst, ", up to #"...), r.Used, 10)
 	}
 	if r.Index != 0 {
 		dst = strconv.AppendUint(append(dst, ", index "...), r.Index, 10)

@@ -104,7 +104,7 @@ type Request struct {
 	Kind    Kind
 	Read    ReadKind // the kind of a KindRead; else ReadLog
 	Client  uint64   // the client's id, from 1
-	Seq     uint64   // the client's number for the operation, from 1
+	Seq     uint64   // the number of the operation for servers, from 1; see Generation
 	Attempt uint32   // from 1, rising within an operation
 	Hops    uint8    // 0 as sent by the client, 1 as forwarded by a server
 	Origin  uint64   // the server that must answer when Hops is 1; 0 as sent by the client

@@ -131,6 +131,7 @@ func scanConfig(t *testing.T, d *datadriven.TestData) Config {
 	d.MaybeScanArgs(t, "window", &cfg.Window)
 	d.MaybeScanArgs(t, "client", &cfg.Client)
 	d.MaybeScanArgs(t, "last", &cfg.LastSeq)
+	cfg.FirstNumber = cfg.LastSeq + 1
 	d.MaybeScanArgs(t, "redirects", &cfg.MaxRedirects)
 	if d.HasArg("noservers") {
 		cfg.Servers = nil
@@ -196,7 +197,7 @@ func scanReply(t *testing.T, d *datadriven.TestData, c *Client) *Reply {
 // The client notices that it can no longer reach any server, however it looks for the leader.
 func TestLostWithoutAnyServer(t *testing.T) {
 	for _, locate := range []Locate{LocateHints, LocateServers, LocateRegistry} {
-		cfg := Config{Client: 1, Servers: []uint64{1, 2, 3}, AttemptTimeout: 100 * time.Millisecond, Refresh: time.Second, Locate: locate}
+		cfg := Config{Client: 1, FirstNumber: 1, Servers: []uint64{1, 2, 3}, AttemptTimeout: 100 * time.Millisecond, Refresh: time.Second, Locate: locate}
 		if locate == LocateRegistry {
 			cfg.Registries = []uint64{100}
 		}

@@ -48,9 +48,9 @@ func (s *Server) request(r *client.Request) {
 	if e.Kind == statemachine.EnvelopeCommand && (e.Session == 0 || e.Prev == 0 || e.Prev >= e.Seq || e.Ack == 0 || e.Ack > e.Seq) {
 		return // clients do not send this, and the state machine would ignore it in the log
 	}
-	s.forgetBelow(r.Client, r.Ack)
+	s.forgetAcknowledged(r)
 	s.ackEarly(r.Client, r.Session, r.Ack)
-	if s.recalled(r, &e) || s.lost(r) {
+	if s.taken(r) || s.recalled(r, &e) || s.lost(r) {
 		return
 	}
 	// This check comes after those for known operations, because another server with a larger limit

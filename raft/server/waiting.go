@@ -73,15 +73,19 @@ func (s *Server) makeRoom(r *client.Request) {
 }
 
 // earlierOpening returns an earlier request for a session of the client of r if r is one too, or noRow.
+// If the client may have restarted, it also returns an earlier command, whose start may be gone.
 func (s *Server) earlierOpening(r *client.Request) int32 {
 	if r.Kind != client.KindOpen {
 		return noRow
 	}
-	i := s.waiting.first(r.Client)
-	for i != noRow && (s.waiting.rows[i].value.kind != statemachine.EnvelopeOpen || s.waiting.rows[i].seq >= r.Seq) {
-		i = s.waiting.rows[i].next
+	mayBeRestart := client.Generation(r.Seq) > 0
+	for i := s.waiting.first(r.Client); i != noRow; i = s.waiting.rows[i].next {
+		w := &s.waiting.rows[i]
+		if w.seq < r.Seq && (mayBeRestart || w.value.kind == statemachine.EnvelopeOpen) {
+			return i
+		}
 	}
-	return i
+	return noRow
 }
 
 // lastAfter returns the last waiting operation of the client of r that is later than r, or noRow.
@@ -122,10 +126,13 @@ func (s *Server) wait(r *client.Request, index, term uint64) {
 	}
 }
 
-// forgetBelow forgets the operations that a client no longer waits for.
-func (s *Server) forgetBelow(id, ack uint64) {
-	s.waiting.removeBelow(id, ack)
-	s.losses.removeBelow(id, ack)
+// forgetAcknowledged forgets the operations that the client of r no longer waits for. A command of an
+// earlier session must not remove losses: it may be from an earlier start with higher numbers.
+func (s *Server) forgetAcknowledged(r *client.Request) {
+	s.waiting.removeBelow(r.Client, r.Ack)
+	if s.losses.len() > 0 && r.Session >= s.sessions.Of(r.Client).ID {
+		s.losses.removeBelow(r.Client, r.Ack)
+	}
 }
 
 // answer sends the result of an operation to its client.

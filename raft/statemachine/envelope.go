@@ -56,9 +56,8 @@ type Envelope struct {
 // while numbers are below 2^32 and the client's window is below 256.
 const EnvelopeOverhead = wideCommand
 
-// The layout of an envelope, little endian. The narrow layout is enough for all but very old
-// clusters. A bit of the kind marks the wide one, which is allowed only if the narrow one cannot
-// hold the numbers.
+// The layout of an envelope, little endian. A bit of the kind marks the wide layout, which is
+// allowed only if the narrow one cannot hold the numbers.
 //
 //	         kind  stamp  client  seq  session  seq-prev  seq-ack  command
 //	narrow      1      8       4    4        4         1        1

@@ -305,6 +305,23 @@ func (s *Sessions) Settled(client, session, seq uint64) bool {
 	return !known || s.list[slot].id != session || seq <= s.list[slot].done
 }
 
+// Progress says how far a session is.
+type Progress struct {
+	ID     uint64
+	Opened uint64 // the number of its opening
+	Done   uint64 // the highest settled number
+}
+
+// Of returns the progress of a client's session, or the zero value if the client has no session.
+func (s *Sessions) Of(client uint64) Progress {
+	slot, known := s.find(client)
+	if !known {
+		return Progress{}
+	}
+	c := &s.list[slot]
+	return Progress{ID: c.id, Opened: c.opened, Done: c.done}
+}
+
 // Query passes a query to the machine. ok is false if the machine is not a Reader.
 func (s *Sessions) Query(query, dst []byte) (result []byte, ok bool) {
 	r, ok := s.machine.(Reader)

@@ -22,7 +22,7 @@ type newestAttempt struct {
 
 // seenCounts counts what a process was seen to do.
 type seenCounts struct {
-	replies                                          [client.ReplyWho + 1]uint64 // by status
+	replies                                          [client.ReplyTaken + 1]uint64 // by status
 	proposed, forwards, snapshots, installed, chunks uint64
 }
 
@@ -40,7 +40,7 @@ func (n *Server) clientAsked(r *client.Request) {
 // judgeReplyClaims checks a reply against the comments of client.Reply.
 func (n *Server) judgeReplyClaims(r *client.Reply) {
 	w, b := n.watcher, &n.beliefs
-	if !w.truths.judged || r.Status > client.ReplyWho {
+	if !w.truths.judged || r.Status > client.ReplyTaken {
 		return
 	}
 	b.seen.replies[r.Status]++

@@ -7,6 +7,7 @@ import (
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/statemachine"
+	"raftsim/scenarios/workload"
 )
 
 // This file judges the replies to commands and to requests for sessions. A server that has accepted one
@@ -236,9 +237,10 @@ func (n *Server) commandsRestored(index uint64) {
 
 // executedBy reports whether a command took effect in an entry up to index.
 func (w *Watcher) executedBy(id operationID, index uint64) bool {
+	seq := workload.Operation(id.seq)
 	for _, e := range slices.Backward(w.judges.Executions()) {
-		if e.Client == id.client && e.Seq <= id.seq {
-			return e.Seq == id.seq && e.Index <= index
+		if e.Client == id.client && e.Seq <= seq {
+			return e.Seq == seq && e.Index <= index
 		}
 	}
 	return false

@@ -5,6 +5,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/raft/client"
+	"raftsim/scenarios/workload"
 )
 
 // This file follows the request that a server handles, and passes it and all replies on to the accounts
@@ -97,7 +98,7 @@ func (n *Server) silentSince() int64 { return n.host.LocalTime() - int64(n.timeo
 
 // replyMissing reports a reply that the server owes. mark is the reason why it does.
 func (n *Server) replyMissing(id operationID, mark, instead string) {
-	n.watcher.addMarked(checker.Evidence{}.With(id.client, id.seq), checker.Liveness, "reply-missing", mark, n.id, fmt.Sprintf(
+	n.watcher.addMarked(checker.Evidence{}.With(id.client, workload.Operation(id.seq)), checker.Liveness, "reply-missing", mark, n.id, fmt.Sprintf(
 		"c%d waits at n%d for the reply to #%d. %s, but n%d %s", id.client, n.id, id.seq, mark, n.id, instead))
 }
 

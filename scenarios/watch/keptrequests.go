@@ -19,7 +19,8 @@ type keptRequests struct {
 	answered [32]operationID
 }
 
-// operationID names an operation.
+// operationID names an operation by the number in its requests, as servers do. The checkers and the
+// history have workload.Operation of that number.
 type operationID struct{ client, seq uint64 }
 
 // roomyLog is a limit for the bytes of kept requests that no run reaches.

@@ -7,6 +7,7 @@ import (
 	"raftsim/checker"
 	"raftsim/raft"
 	"raftsim/raft/statemachine"
+	"raftsim/scenarios/workload"
 )
 
 // reportStamp tells the judges the log time of an entry, once per entry.
@@ -21,7 +22,7 @@ func (w *Watcher) reportStamp(e *raft.Entry) {
 		if w.config.NoRequests {
 			return
 		}
-		w.judges.Numbered(envelope.Client, envelope.Seq, envelope.Prev, envelope.Ack)
+		w.judges.Numbered(envelope.Client, workload.Operation(envelope.Seq), workload.Operation(envelope.Prev), workload.Operation(envelope.Ack))
 		w.judgeLogTime(e.Index, envelope.Stamp)
 	}
 }

@@ -3,6 +3,7 @@ package watch
 import (
 	"raftsim/raft"
 	"raftsim/raft/client"
+	"raftsim/scenarios/workload"
 )
 
 // This file handles the messages that a server gets from other servers, and the messages, requests
@@ -146,9 +147,9 @@ func (n *Server) replySent(r *client.Reply) {
 			w.judges.ReadAnswered(n.id, r.Index, read.floor)
 		case r.Session != 0:
 		default:
-			switch w.session.Asked(r.Client, r.Seq) {
+			switch w.session.Asked(r.Client, workload.Operation(r.Seq)) {
 			case client.ReadLog:
-				w.judges.AcknowledgedOperation(n.id, r.Client, r.Seq)
+				w.judges.AcknowledgedOperation(n.id, r.Client, workload.Operation(r.Seq))
 				w.commandAnswered(n)
 			case client.ReadStale:
 				w.counts.Stale.addAnswer(w, r.Index)

@@ -6,6 +6,7 @@ import (
 	"raftsim/checker"
 	"raftsim/raft"
 	"raftsim/raft/statemachine"
+	"raftsim/scenarios/workload"
 )
 
 // This file turns the state that a server shows into the calls that the judges expect.
@@ -103,17 +104,17 @@ func (n *Server) applied(e *raft.Entry, outcomes []statemachine.Outcome, hash ui
 		switch o := &outcomes[i]; o.Status {
 		case statemachine.StatusApplied:
 			if o.Kind == statemachine.EnvelopeCommand {
-				known := len(j.Executions())
+				known, seq := len(j.Executions()), workload.Operation(o.Seq)
 				if w.config.NoLogs {
-					j.ExecutedFirst(e.Index, o.Client, o.Seq)
+					j.ExecutedFirst(e.Index, o.Client, seq)
 				} else {
-					j.Executed(n.id, e.Index, o.Client, o.Seq)
+					j.Executed(n.id, e.Index, o.Client, seq)
 				}
 				if len(j.Executions()) > known {
-					w.tookEffect(o.Client, o.Seq)
+					w.tookEffect(o.Client, seq)
 				}
 				if w.executor != nil {
-					w.executor.Executed(o.Client, o.Seq, o.Result)
+					w.executor.Executed(o.Client, seq, o.Result)
 				}
 			} else {
 				w.counts.SessionsOpened++

@@ -7,6 +7,7 @@ import (
 	"raftsim/checker"
 	"raftsim/faults"
 	"raftsim/raft"
+	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
 
@@ -110,7 +111,7 @@ func (n *Server) judgeReadQuorum(r *openRead, term uint64) {
 	if !conf.IsVoter(n.id) && len(conf.Voters) == 1 && len(conf.Outgoing) == 0 {
 		why += "; the only voter is another server"
 	}
-	w.addMarked(checker.Evidence{}.With(r.client, r.seq),
+	w.addMarked(checker.Evidence{}.With(r.client, workload.Operation(r.seq)),
 		checker.Linearizability, "read-without-quorum", mark, n.id, fmt.Sprintf(
 			"n%d leads term %d and confirms c%d#%d, which arrived at %v; of the voters, only %v have answered %s",
 			n.id, term, r.client, r.seq, r.arrived, contacts, why))

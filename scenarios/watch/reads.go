@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/raft/client"
+	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
 
@@ -88,7 +89,7 @@ const maxFirstReads = 256
 const maxOpenReads = 1 << 10
 
 func (n *Server) readConfirmed(client, seq, term uint64) {
-	n.watcher.story.readConfirmed(n, client, seq)
+	n.watcher.story.readConfirmed(n, client, workload.Operation(seq))
 	for i := range n.openReads {
 		if r := &n.openReads[i]; r.client == client && r.seq == seq {
 			if !r.lease || !n.watcher.leasesVoid {

@@ -8,6 +8,7 @@ import (
 	"raftsim/raft/client"
 	"raftsim/raft/front"
 	"raftsim/scenarios/stage"
+	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
 
@@ -34,20 +35,20 @@ func (n *Server) routedRequestArrived(r *client.Request) {
 	}
 	routes := &n.watcher.routes
 	if r.Hops == 0 {
-		routes.Took(n.id, r.Client, r.Seq)
+		routes.Took(n.id, r.Client, workload.Operation(r.Seq))
 	}
 	if r.Kind == client.KindOpen {
-		routes.Opens(r.Client, r.Seq)
+		routes.Opens(r.Client, workload.Operation(r.Seq))
 	}
-	routes.Waits(r.Client, r.Ack)
+	routes.Waits(r.Client, workload.Operation(r.Ack))
 }
 
 // judgeForward checks the server that a request is forwarded to.
 func (n *Server) judgeForward(to uint64, r *client.Request) {
 	n.response.forwards++
 	leader := n.host.Status().Lead
-	if broken := n.watcher.routes.Forwarded(n.id, to, leader, r.Client, r.Seq); broken != "" {
-		n.watcher.reportMisrouted(n.proc, broken, "forwards to", to, leader, r.Client, r.Seq)
+	if broken := n.watcher.routes.Forwarded(n.id, to, leader, r.Client, workload.Operation(r.Seq)); broken != "" {
+		n.watcher.reportMisrouted(n.proc, broken, "forwards to", to, leader, r.Client, workload.Operation(r.Seq))
 	}
 }
 
@@ -57,9 +58,9 @@ func (n *Server) judgeReplyRoute(r *client.Reply) {
 	n.response.replies++
 	switch r.Status {
 	case client.ReplyOK:
-		if r.Session != 0 || w.session.Asked(r.Client, r.Seq) == client.ReadLog {
-			if broken := w.routes.Answered(n.id, r.Client, r.Seq); broken != "" {
-				w.addFinding(checker.Routing, broken, n.id, fmt.Sprintf("n%d answers c%d's operation #%d, which was sent to another server", n.id, r.Client, r.Seq))
+		if r.Session != 0 || w.session.Asked(r.Client, workload.Operation(r.Seq)) == client.ReadLog {
+			if broken := w.routes.Answered(n.id, r.Client, workload.Operation(r.Seq)); broken != "" {
+				w.addFinding(checker.Routing, broken, n.id, fmt.Sprintf("n%d answers c%d's operation #%d, which was sent to another server", n.id, r.Client, workload.Operation(r.Seq)))
 			}
 		}
 		if r.Leader != 0 {
@@ -74,7 +75,7 @@ func (n *Server) judgeReplyRoute(r *client.Reply) {
 func (n *Server) judgeNamedLeader(r *client.Reply) {
 	leader := n.host.Status().Lead
 	if broken := n.watcher.routes.Named(n.id, r.Leader, leader, r.Status == client.ReplyRedirect); broken != "" {
-		n.watcher.reportMisrouted(n.proc, broken, "names", r.Leader, leader, r.Client, r.Seq)
+		n.watcher.reportMisrouted(n.proc, broken, "names", r.Leader, leader, r.Client, workload.Operation(r.Seq))
 	}
 }
 
@@ -91,14 +92,14 @@ func (n *Server) judgeSwallowedRequest(r *client.Request) {
 	if st.Role == raft.StateLeader || r.Hops == 0 && w.config.Server.Reforward > 0 && (st.Lead == raft.None || n.status.Lead == raft.None) {
 		return
 	}
-	if w.routes.Forgotten(r.Client, r.Seq) || w.judges.TookEffect(r.Client, r.Seq) {
+	if w.routes.Forgotten(r.Client, workload.Operation(r.Seq)) || w.judges.TookEffect(r.Client, workload.Operation(r.Seq)) {
 		return
 	}
-	if !w.judges.TookEffect(r.Client, r.Prev) && !w.routes.Begins(r.Client, r.Prev) {
+	if !w.judges.TookEffect(r.Client, workload.Operation(r.Prev)) && !w.routes.Begins(r.Client, workload.Operation(r.Prev)) {
 		return
 	}
 	w.addFinding(checker.Routing, "request-swallowed", n.id,
-		fmt.Sprintf("n%d is not the leader and neither forwarded nor answered c%d's request (#%d.%d, forwarded %d times)", n.id, r.Client, r.Seq, r.Attempt, r.Hops))
+		fmt.Sprintf("n%d is not the leader and neither forwarded nor answered c%d's request (#%d.%d, forwarded %d times)", n.id, r.Client, workload.Operation(r.Seq), r.Attempt, r.Hops))
 }
 
 // judgeBalancing checks the server that a front sends a request to. A balancer that has recently
@@ -109,7 +110,7 @@ func (f *Front) judgeBalancing(to uint64, r *client.Request) {
 		return
 	}
 	if leader := f.announcedLeader(); leader != 0 && to != leader {
-		w.reportMisrouted(f.proc, "balanced-elsewhere", "sends to", to, leader, r.Client, r.Seq)
+		w.reportMisrouted(f.proc, "balanced-elsewhere", "sends to", to, leader, r.Client, workload.Operation(r.Seq))
 	}
 }
 
@@ -119,7 +120,7 @@ func (f *Front) judgeNamedLeader(r *client.Reply) {
 		return
 	}
 	if leader := f.announcedLeader(); r.Leader != leader {
-		f.watcher.reportMisrouted(f.proc, "named-elsewhere", "names", r.Leader, leader, r.Client, r.Seq)
+		f.watcher.reportMisrouted(f.proc, "named-elsewhere", "names", r.Leader, leader, r.Client, workload.Operation(r.Seq))
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"raftsim/checker"
 	"raftsim/raft"
 	"raftsim/raft/statemachine"
+	"raftsim/scenarios/workload"
 )
 
 // This file judges the limits of sessions from the entries of the log, when the first server applies them.
@@ -64,7 +65,7 @@ func (w *Watcher) judgeSessionLimits(n *Server, e *raft.Entry, outcomes []statem
 			continue
 		}
 		if wrong := w.bookOutcome(s, &in, o.Status, o.Session); wrong != "" {
-			w.addMarked(checker.Evidence{}.With(in.Client, in.Seq), checker.SessionOrder, "session-limit-missed", wrong, n.id, fmt.Sprintf(
+			w.addMarked(checker.Evidence{}.With(in.Client, workload.Operation(in.Seq)), checker.SessionOrder, "session-limit-missed", wrong, n.id, fmt.Sprintf(
 				"n%d applies c%d#%d in entry %d, and the session %s. The session was idle for %v of log time, and the TTL is %v",
 				n.id, in.Client, in.Seq, e.Index, wrong, time.Duration(idle), time.Duration(b.ttl)))
 			b.lost = true
@@ -96,7 +97,7 @@ func (w *Watcher) bookOutcome(s *bookedSession, in *statemachine.Envelope, statu
 		return "has ended too early"
 	case status == statemachine.StatusTooEarly && in.Seq < s.ack+statemachine.Window:
 		return "refuses a number within its window"
-	case status == statemachine.StatusStale && in.Seq >= s.ack && w.judges.TookEffect(in.Client, in.Seq):
+	case status == statemachine.StatusStale && in.Seq >= s.ack && w.judges.TookEffect(in.Client, workload.Operation(in.Seq)):
 		return "has dropped a result that is not acknowledged"
 	case status == statemachine.StatusRepeated && !opens && in.Seq < s.ack:
 		return "keeps a result that is acknowledged"

@@ -7,6 +7,7 @@ import (
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/scenarios/stage"
+	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
 
@@ -14,14 +15,15 @@ func (s *story) requestArrived(n *Server, r *client.Request) {
 	if s == nil || r.Kind == client.KindWho {
 		return
 	}
+	seq := workload.Operation(r.Seq)
 	by := fmt.Sprintf("c%d", r.Client)
 	if r.Hops > 0 {
 		by = fmt.Sprintf("n%d", r.Origin)
 	}
-	s.addClause(n.proc, handled(r.Client, r.Seq), "gets %s from %s", s.operationText(r.Kind == client.KindOpen, r.Client, r.Seq), by)
+	s.addClause(n.proc, handled(r.Client, seq), "gets %s from %s", s.operationText(r.Kind == client.KindOpen, r.Client, seq), by)
 	s.asked = turn{s.watcher.run.Now(), n.proc}
 	if r.Read == client.ReadLease {
-		s.leaseRead = operation{r.Client, r.Seq}
+		s.leaseRead = operation{r.Client, seq}
 	}
 }
 
@@ -64,7 +66,8 @@ func (s *story) leadershipConfirmed(n *Server) {
 
 func (s *story) requestForwarded(n *Server, to uint64, r *client.Request) {
 	if s != nil {
-		s.addClause(n.proc, handled(r.Client, r.Seq).with("peer", sim.ProcID(to)), "forwards c%d#%d to %s", r.Client, r.Seq, s.receiverText(n, to))
+		seq := workload.Operation(r.Seq)
+		s.addClause(n.proc, handled(r.Client, seq).with("peer", sim.ProcID(to)), "forwards c%d#%d to %s", r.Client, seq, s.receiverText(n, to))
 	}
 }
 
@@ -75,14 +78,15 @@ func (s *story) replySent(n *Server, r *client.Reply) {
 	if r.Status == client.ReplyWho {
 		return
 	}
-	what := fmt.Sprintf("c%d#%d", r.Client, r.Seq)
+	seq := workload.Operation(r.Seq)
+	what := fmt.Sprintf("c%d#%d", r.Client, seq)
 	if s.watcher.run.Blocked(n.proc, stage.ClientBase+sim.ProcID(r.Client)) {
 		what += " (cut off)"
 	}
-	reply := handled(r.Client, r.Seq).with("reply", r.Status.String())
+	reply := handled(r.Client, seq).with("reply", r.Status.String())
 	switch r.Status {
 	case client.ReplyOK:
-		switch s.watcher.session.Asked(r.Client, r.Seq) {
+		switch s.watcher.session.Asked(r.Client, seq) {
 		case client.ReadStale:
 			what += " from its current state"
 		case client.ReadSequential:
@@ -95,6 +99,8 @@ func (s *story) replySent(n *Server, r *client.Reply) {
 		s.addClause(n.proc, reply, "tells %s that this attempt is lost", what)
 	case client.ReplyExpired:
 		s.addClause(n.proc, reply, "tells %s that its session has expired", what)
+	case client.ReplyTaken:
+		s.addClause(n.proc, reply, "tells %s that its id has a session, so it must use higher numbers", what)
 	case client.ReplyUnavailable:
 		s.addClause(n.proc, reply.routine(), "knows no leader: %s must be retried", what)
 	default:

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/raft/statemachine"
+	"raftsim/scenarios/workload"
 )
 
 // operationText describes an operation of a client.
@@ -32,7 +33,8 @@ func (s *story) show(e *raft.Entry) shownEntry {
 	case statemachine.DecodeEnvelope(e.Data, &v) != nil:
 		shown.content = "?"
 	default:
-		shown.content, shown.of = s.operationText(v.Kind == statemachine.EnvelopeOpen, v.Client, v.Seq), operation{v.Client, v.Seq}
+		seq := workload.Operation(v.Seq)
+		shown.content, shown.of = s.operationText(v.Kind == statemachine.EnvelopeOpen, v.Client, seq), operation{v.Client, seq}
 	}
 	return shown
 }

@@ -122,6 +122,13 @@ func (a *attempts) givesUp(seq uint64) {
 	}
 }
 
+// restart forgets the attempts of the last start.
+func (a *attempts) restart() {
+	if a != nil {
+		a.open = a.open[:0]
+	}
+}
+
 func (a *attempts) end(seq uint64) {
 	if a != nil {
 		a.open = slices.DeleteFunc(a.open, func(t attempt) bool { return t.seq == seq })

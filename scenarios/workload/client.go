@@ -57,6 +57,7 @@ type Client struct {
 	idle      bool     // the client has done them all, or its session has no final operation for it
 	finals    uint64   // operations begun in the final phase
 	choice    int64    // the operation to begin next
+	chosen    uint64   // its k in the lines of the case
 	beginAt   sim.Time // when to begin it; Never if no operation is chosen
 	blocked   bool     // the operation was due, but the window was full
 	lastBegin sim.Time
@@ -81,6 +82,7 @@ type Client struct {
 	refresh   time.Duration // see Refresh
 	waits     waits
 	tenure    tenure
+	starts    starts
 	attempts  *attempts // nil unless the run has a record
 	// sizes of the commands under way, by number modulo the length
 	sizes  [2 * client.MaxWindow]int32
@@ -88,6 +90,9 @@ type Client struct {
 
 	command []byte
 	reply   client.Reply
+	// copies of a request and a reply with the numbers of the history
+	sent     client.Request
+	received client.Reply
 }
 
 // Reset prepares c for a new run. The caller then adds it to the kernel and calls Start.
@@ -106,6 +111,7 @@ func (c *Client) Reset(k *sim.Kernel, n *network.Network, s Session, proc sim.Pr
 		kernel: k, network: n, session: s, core: core, proc: proc, id: cfg.Client, pace: pace, kinds: kinds, request: request,
 		window: max(cfg.Window, 1), command: c.command[:0], undone: c.undone[:0], home: newHome(&cfg), redirects: redirects{most: cfg.MaxRedirects},
 		listed: c.listed[:0], waits: waits{commands: c.waits.commands[:0]}, tenure: tenure{ttl: pace.SessionTTL},
+		starts: starts{config: cfg, next: sim.Never, pending: c.starts.pending[:0]},
 	}
 	c.conduct.reset(cfg, core.Client)
 	if cfg.Locate == client.LocateHints {
@@ -196,8 +202,12 @@ func (c *Client) malformed(from sim.ProcID, problem error) {
 // Application.
 func (c *Client) Broken() *ApplicationError { return c.broken }
 
-// Counters returns the counters of the client.
-func (c *Client) Counters() client.Counters { return c.core.Counters() }
+// Counters returns the counters of all starts of the client.
+func (c *Client) Counters() client.Counters {
+	n := c.core.Counters()
+	n.Add(c.starts.counters)
+	return n
+}
 
 // Deliver implements sim.Process.
 func (c *Client) Deliver(ev sim.Event) {
@@ -210,24 +220,29 @@ func (c *Client) Deliver(ev sim.Event) {
 				c.network.Release(ev.Payload)
 				break
 			}
-			c.home.hears(p.From, &c.reply)
-			c.redirects.hears(&c.reply, c.kernel.Now())
-			c.conduct.hears(&c.reply, c.kernel.Now())
-			c.noteAnswer(&c.reply)
-			c.attempts.hears(&c.reply)
+			c.received = c.reply
+			c.received.Seq = Operation(c.reply.Seq)
+			c.home.hears(p.From, &c.received)
+			c.redirects.hears(&c.received, c.kernel.Now())
+			c.conduct.hears(&c.received, c.kernel.Now())
+			c.noteAnswer(&c.received)
+			c.attempts.hears(&c.received)
 			c.core.HandleReply(now, &c.reply, c)
-			c.conduct.heard(&c.reply, c.kernel.Now())
+			c.conduct.heard(&c.received, c.kernel.Now())
 			c.network.Release(ev.Payload)
 		}
 	case c.kinds.Timer:
 		c.alarm.Rang(ev.At)
-		if c.beginAt <= c.kernel.Now() {
+		if c.starts.next <= c.kernel.Now() {
+			c.restart()
+		} else if c.beginAt <= c.kernel.Now() {
 			c.begin()
 		} else if now >= c.core.Deadline() {
 			c.core.Tick(now, c)
 		}
 	case c.kinds.Final:
 		c.final = true
+		c.starts.next = sim.Never
 		c.core.SetSpread(true)
 		c.core.SetGiveUpDropped(false)
 		c.core.SetWays(false) // some routes may lead to servers that are down
@@ -271,6 +286,7 @@ func (c *Client) describeReply(p *network.Packet, dst []byte) []byte {
 	if err := client.DecodeReply(p.Bytes, &r); err != nil {
 		return fmt.Appendf(dst, "damaged reply: %v", err)
 	}
+	r.Seq = Operation(r.Seq)
 	by := fmt.Sprintf("n%d", p.From)
 	if p.From > 2048 {
 		by = fmt.Sprintf("f%d", p.From-2048)
@@ -304,7 +320,7 @@ func (c *Client) interpret(dst []byte, r *client.Reply) []byte {
 
 // FoldState adds the final state to the digest.
 func (c *Client) FoldState(d *sim.Digest) {
-	n := c.core.Counters()
+	n := c.Counters()
 	d.Word(c.id)
 	d.Word(n.Completed)
 	d.Word(n.Abandoned)
@@ -326,6 +342,7 @@ func (c *Client) plan(from sim.Time) {
 		k = c.listed[k]
 	}
 	c.asked++
+	c.chosen = k
 	v := sim.Value{}
 	fates := c.kernel.Fates()
 	key := sim.MakeKey(PurposeOperation, sim.Subject{A: c.proc, Epoch: k})
@@ -374,7 +391,7 @@ func (c *Client) begin() {
 		return
 	}
 	c.lastBegin, c.begun[read] = now, true
-	seq := c.core.NextSeq(read)
+	seq := c.core.earlier + c.core.NextSeq(read)
 	if c.final {
 		if c.finals == 0 {
 			c.write, c.owed = seq, [MaxFinals]uint64{}
@@ -394,6 +411,8 @@ func (c *Client) begin() {
 	if len(command) > c.largest.bytes {
 		c.largest.seq, c.largest.bytes = seq, len(command)
 	}
+	c.starts.pending = append(c.starts.pending, seq)
+	c.planRestart()
 	if c.window > 1 {
 		c.plan(now)
 	}
@@ -435,13 +454,19 @@ func (c *Client) SendRequest(server uint64, r *client.Request) {
 		panic(fmt.Sprintf("c%d sends a request to process %d, which does not exist", c.id, server))
 	}
 	c.home.listed(c.core.Knows)
-	c.home.asks(sim.ProcID(server), r)
-	c.redirects.asks(r, c.kernel.Now(), c.core.Knows)
-	c.conduct.asks(server, r, c.kernel.Now())
-	c.tenure.asks(r, c.kernel.Now())
-	c.attempts.asks(sim.ProcID(server), r)
+	c.starts.carryFloor(r)
+	c.sent = *r
+	c.sent.Seq = Operation(r.Seq)
+	if c.starts.renumbers(r) {
+		c.conduct.ends(c.sent.Seq) // the client does not wait before this attempt
+	}
+	c.home.asks(sim.ProcID(server), &c.sent)
+	c.redirects.asks(&c.sent, c.kernel.Now(), c.core.Knows)
+	c.conduct.asks(server, &c.sent, c.kernel.Now())
+	c.tenure.asks(&c.sent, c.kernel.Now())
+	c.attempts.asks(sim.ProcID(server), &c.sent)
 	c.network.Send(c.proc, sim.ProcID(server),
-		network.Label{Kind: c.request, Epoch: sim.PairedEpoch(r.Client, r.Seq), Alias: uint64(r.Attempt)},
+		network.Label{Kind: c.request, Epoch: sim.PairedEpoch(r.Client, c.sent.Seq), Alias: uint64(r.Attempt)},
 		client.AppendRequest(c.network.Buffer(), r))
 	c.core.enter()
 }
@@ -449,16 +474,19 @@ func (c *Client) SendRequest(server uint64, r *client.Request) {
 // Completed implements client.Env.
 func (c *Client) Completed(r *client.Reply) {
 	c.core.leave()
-	err := c.session.Complete(c.id, r.Seq, c.kernel.Steps(), r.Index, r.Result)
+	seq := c.core.earlier + r.Seq
+	err := c.session.Complete(c.id, seq, c.kernel.Steps(), r.Index, r.Result)
 	if !errors.As(err, &c.broken) && err != nil && c.failure == nil {
 		c.failure = err
 	}
-	c.wrote = c.wrote || r.Seq == c.write && c.final
-	c.conduct.completed(r)
-	c.attempts.end(r.Seq)
-	c.waits.end(r.Seq, c.kernel.Now())
-	c.tenure.executed(r.Seq)
-	c.settle(r.Seq)
+	c.wrote = c.wrote || seq == c.write && c.final
+	c.conduct.completed(seq, r.Leader)
+	c.attempts.end(seq)
+	c.waits.end(seq, c.kernel.Now())
+	c.tenure.executed(seq)
+	c.starts.ended(seq)
+	c.starts.seen = max(c.starts.seen, r.Index)
+	c.settle(seq)
 	c.over()
 	c.core.enter()
 }
@@ -475,12 +503,13 @@ func (c *Client) settle(seq uint64) {
 // Abandoned implements client.Env.
 func (c *Client) Abandoned(seq uint64, why client.Reason) {
 	c.core.leave()
-	c.gaveUp(seq, why)
+	c.gaveUp(c.core.earlier+seq, why)
 	c.core.enter()
 }
 
 // gaveUp notes that the client has abandoned an operation, and continues.
 func (c *Client) gaveUp(seq uint64, why client.Reason) {
+	c.starts.ended(seq)
 	c.home.gives()
 	c.attempts.givesUp(seq)
 	c.conduct.abandoned(seq)
@@ -519,7 +548,7 @@ func (c *Client) mayRefuse(seq uint64) bool {
 
 // arm sets the timer for the next thing to do.
 func (c *Client) arm() {
-	due := c.beginAt
+	due := min(c.beginAt, c.starts.next)
 	if d := c.core.Deadline(); d != math.MaxInt64 {
 		due = min(due, sim.Time(d))
 	}

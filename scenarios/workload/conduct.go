@@ -75,6 +75,13 @@ func (h *conduct) reset(cfg client.Config, core interface{ Knows(server uint64) 
 	h.cfg.Servers, h.cfg.Registries = nil, nil
 }
 
+// restart forgets the operations and lists of the last start.
+func (h *conduct) restart(cfg client.Config) {
+	broken := h.broken
+	h.reset(cfg, h.core)
+	h.broken = broken
+}
+
 func name(server uint64) string { return stage.NameOf(sim.ProcID(server)) }
 
 func (h *conduct) fail(now sim.Time, format string, values ...any) {
@@ -261,10 +268,10 @@ func (h *conduct) judgeList(m client.Members, now sim.Time) {
 }
 
 // completed notes an answer that ends an operation.
-func (h *conduct) completed(r *client.Reply) {
-	h.ends(r.Seq)
-	if h.core.Knows(r.Leader) {
-		h.leader = r.Leader
+func (h *conduct) completed(seq, leader uint64) {
+	h.ends(seq)
+	if h.core.Knows(leader) {
+		h.leader = leader
 	}
 }
 

@@ -29,6 +29,9 @@ func newHome(cfg *client.Config) home {
 	return home{judged: cfg.Sticky && !cfg.Ways && cfg.Locate == client.LocateHints && cfg.Window <= 1}
 }
 
+// restart forgets where the last start was.
+func (h *home) restart() { *h = home{judged: h.judged, stays: h.stays, strayed: h.strayed} }
+
 // asks records an attempt.
 func (h *home) asks(server sim.ProcID, r *client.Request) {
 	if !h.judged || r.Kind == client.KindWho || r.Kind == client.KindRead && (r.Read == client.ReadFollower || r.Read.Own()) {

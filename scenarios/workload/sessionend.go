@@ -30,6 +30,10 @@ type sentCommand struct {
 
 func (t *tenure) command(seq uint64) *sentCommand { return &t.sent[seq%uint64(len(t.sent))] }
 
+// restart ends the check. After an expiry, a new start may use a lower generation than an earlier one,
+// whose late request for a session then ends the new session.
+func (t *tenure) restart() { t.ttl = 0 }
+
 // asks records an attempt.
 func (t *tenure) asks(r *client.Request, now sim.Time) {
 	switch {

@@ -10,6 +10,8 @@ import (
 type tested struct {
 	*client.Client
 	code *sim.Code
+	// earlier counts the numbers that earlier starts have used. The history adds it to those of this start.
+	earlier uint64
 }
 
 // enter notes that the client's code runs from now on, and leave that it has returned.
@@ -17,6 +19,21 @@ func (t *tested) enter() { *t.code = sim.TestedCode }
 func (t *tested) leave() { *t.code = sim.HarnessCode }
 
 func (t *tested) Reset(cfg client.Config) error {
+	t.earlier = 0
+	cfg.FirstNumber = 1
+	return t.start(cfg)
+}
+
+// restart begins another start. Like a real one, it begins in generation 1.
+func (t *tested) restart(cfg client.Config) {
+	t.earlier += t.LastSeq()
+	cfg.FirstNumber = client.GenerationSize + t.earlier + 1
+	if err := t.start(cfg); err != nil {
+		panic("workload: a client refuses the configuration of its first start: " + err.Error())
+	}
+}
+
+func (t *tested) start(cfg client.Config) error {
 	t.enter()
 	err := t.Client.Reset(cfg)
 	t.leave()

@@ -45,6 +45,7 @@ func TestFaultsThatOnlyACaseNames(t *testing.T) {
 	c := playConfig()
 	c.Noise = network.Noise{Lost: often, Doubled: often, Late: often, Corrupt: often}
 	c.ChangeOptions = often
+	c.RestartClients = often
 	c.Torn, c.Fails = often, often
 	c.Slow = SlowSync{often, ms, 2 * ms}
 	c.Full = DiskFull{often, 1, ms, 2 * ms}

@@ -3,6 +3,7 @@ package world
 import (
 	"raftsim/raft"
 	"raftsim/raft/client"
+	"raftsim/scenarios/workload"
 )
 
 func (w *World) describePacket(handle uint32, dst []byte) []byte {
@@ -13,7 +14,7 @@ func (w *World) describePacket(handle uint32, dst []byte) []byte {
 		var r client.Request
 		if client.DecodeRequest(p.Bytes, &r) == nil {
 			dst = r.AppendText(append(dst, "  "...))
-			dst = w.session.Describe(append(dst, "  "...), r.Client, r.Seq)
+			dst = w.session.Describe(append(dst, "  "...), r.Client, workload.Operation(r.Seq))
 		}
 	case msgReply, msgBeacon:
 	default:

@@ -56,11 +56,11 @@ func CheckDisturbance(v *sim.Vocabulary, app workload.Application, d sim.Disturb
 		if all := versions(app); p == PurposeVersion && !d.Value.Calm() && (d.Value.N < 1 || d.Value.N > int64(all)) {
 			return fmt.Errorf("version %d does not exist: there are versions 1 to %d", d.Value.N, all)
 		}
-	case p == workload.PurposeOperation:
+	case p == workload.PurposeOperation, p == workload.PurposeRestart:
 		if isServer(s.A) || isFront(s.A) {
-			return fmt.Errorf("%s is a %s: op is about clients", name(s.A), processKind(s.A))
+			return fmt.Errorf("%s is a %s: %s is about clients", name(s.A), processKind(s.A), spec.Name)
 		}
-		if !d.Value.Calm() {
+		if p == workload.PurposeOperation && !d.Value.Calm() {
 			return app.CheckChoice(plan, d.Value.N)
 		}
 	}

@@ -136,7 +136,7 @@ func (f *frontProc) SendRequest(server uint64, r *client.Request) {
 	f.world.checkReceiver(f.proc, sim.ProcID(server), "a request")
 	f.watch.RequestSent(server, r)
 	net := &f.world.stage.Network
-	net.Send(f.proc, sim.ProcID(server), network.Label{Kind: msgRequest, Epoch: sim.PairedEpoch(r.Client, r.Seq), Alias: uint64(r.Attempt)},
+	net.Send(f.proc, sim.ProcID(server), network.Label{Kind: msgRequest, Epoch: epochOf(r.Client, r.Seq), Alias: uint64(r.Attempt)},
 		client.AppendRequest(net.Buffer(), r))
 	f.world.stage.Code = sim.TestedCode
 }
@@ -147,7 +147,7 @@ func (f *frontProc) SendReply(r *client.Reply) {
 	f.world.checkReceiver(f.proc, stage.ClientBase+sim.ProcID(r.Client), "a reply")
 	f.watch.ReplySent(r)
 	net := &f.world.stage.Network
-	net.Send(f.proc, stage.ClientBase+sim.ProcID(r.Client), network.Label{Kind: msgReply, Epoch: sim.PairedEpoch(r.Client, r.Seq), Alias: uint64(r.Status)},
+	net.Send(f.proc, stage.ClientBase+sim.ProcID(r.Client), network.Label{Kind: msgReply, Epoch: epochOf(r.Client, r.Seq), Alias: uint64(r.Status)},
 		client.AppendReply(net.Buffer(), r))
 	f.world.stage.Code = sim.TestedCode
 }

@@ -45,7 +45,7 @@ func (n *node) SendMessage(m *raft.Message) {
 func (n *node) SendForward(to uint64, r *client.Request) {
 	w := n.world
 	n.watch.RequestForwarded(to, r)
-	w.stage.Network.Send(n.Proc, sim.ProcID(to), network.Label{Kind: msgForward, Epoch: sim.PairedEpoch(r.Client, r.Seq), Alias: uint64(r.Attempt)},
+	w.stage.Network.Send(n.Proc, sim.ProcID(to), network.Label{Kind: msgForward, Epoch: epochOf(r.Client, r.Seq), Alias: uint64(r.Attempt)},
 		client.AppendRequest(w.stage.Network.Buffer(), r))
 }
 
@@ -55,7 +55,7 @@ func (n *node) SendReply(r *client.Reply) {
 	n.watch.ReplySent(r)
 	n.readAnswered(r)
 	w.stage.Network.Send(n.Proc, receiverOf(r),
-		network.Label{Kind: msgReply, Epoch: sim.PairedEpoch(r.Client, r.Seq), Alias: uint64(r.Status)},
+		network.Label{Kind: msgReply, Epoch: epochOf(r.Client, r.Seq), Alias: uint64(r.Status)},
 		client.AppendReply(w.stage.Network.Buffer(), r))
 }
 

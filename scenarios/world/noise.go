@@ -21,6 +21,8 @@ func (c *Config) noise(session workload.Session) func(sim.Purpose) sim.Noise {
 				choice := session.Draw(w)
 				return sim.Value{N: choice, For: w.Between(0, pause) + int64(session.Lapse(choice))}
 			}}
+		case workload.PurposeRestart:
+			return sim.Noise{Chance: c.RestartClients, Draw: c.drawClientRestart}
 		case PurposeElection:
 			if !c.Jitter {
 				return sim.Noise{}
@@ -38,6 +40,16 @@ func (c *Config) noise(session workload.Session) func(sim.Purpose) sim.Noise {
 		}
 		return knobs.Noise(p, &who)
 	}
+}
+
+// restartScales is the number of scales for the time until a client restarts. Each is half as long as the last.
+const restartScales = 8
+
+// drawClientRestart chooses a time up to the timeout of an attempt. Short times end a client before its
+// first reply, and long ones after it.
+func (c *Config) drawClientRestart(w *sim.Words) sim.Value {
+	longest := int64(c.Client.AttemptTimeout) >> w.Below(restartScales)
+	return sim.Value{For: w.Between(1, max(longest, 1))}
 }
 
 // MachineNoise returns how faults of links and disks are drawn, the zero value for other purposes.

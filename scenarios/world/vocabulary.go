@@ -42,11 +42,14 @@ func MessageKinds() []string {
 	return append(append([]string{"request", "forward", "reply"}, raft.MessageTypeNames()...), "beacon")
 }
 
+// epochOf returns the epoch of a request or reply in the lines of a case.
+func epochOf(client, seq uint64) uint64 { return sim.PairedEpoch(client, workload.Operation(seq)) }
+
 // NewVocabulary returns the vocabulary of runs with this application. extra adds purposes of the
 // user.
 func NewVocabulary(app workload.Application, extra ...sim.Spec) (*sim.Vocabulary, error) {
 	specs := slices.Concat(network.Specs(MessageKinds()), faults.Specs(server.MomentNames()), disk.Specs(), workload.Specs(app), restartSpecs(app))
-	specs = append(specs, sim.Spec{
+	specs = append(specs, workload.RestartSpec(), sim.Spec{
 		Purpose: PurposeElection, Name: "election", Class: sim.ClassTiming, Doc: "an election timeout is this much above its minimum",
 		Fields: sim.FieldA | sim.FieldEpoch | sim.FieldOrdinal, Value: sim.DelayFormat{},
 	})
