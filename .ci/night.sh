@@ -164,16 +164,16 @@ run_to_end() {
 # print_results names the pieces that have not passed since the last release, on this commit or one before it. Then it names the
 # failed pieces, and fails if there is one.
 print_results() {
-	local piece result commit seed _ missing=() all release=${released[${#released[@]} - 1]}
+	local piece result commit seed _ missing=() all
 	read_results >"$common/results"
 	all=$(RAFTSIM_SERVERS= pieces_of "${night_checks[@]}")
-	git rev-list "$release..HEAD" >"$common/commits" 2>/dev/null || git rev-list HEAD >"$common/commits" # a shallow clone may lack the release
+	git rev-list "$last_release..HEAD" >"$common/commits" 2>/dev/null || git rev-list HEAD >"$common/commits" # a shallow clone may lack the release
 	for piece in $all; do
 		commit=$(awk -v piece="$piece" '$1 == piece && $2 == "passed" { print $3 }' "$common/results")
 		[ -n "$commit" ] && grep -q "^$commit" "$common/commits" || missing+=("$piece")
 	done
 	if [ -e "$results" ]; then echo "The results of the night are in $results."; else echo "No night has run here: $results does not exist."; fi
-	echo "${#missing[@]} of $(wc -l <<<"$all") pieces have not passed since the release ${release:0:8}${missing[0]:+:}"
+	echo "${#missing[@]} of $(wc -l <<<"$all") pieces have not passed since the release ${last_release:0:8}${missing[0]:+:}"
 	[ "${#missing[@]}" = 0 ] || echo "${missing[*]}" | fold -s -w 116 | sed 's/^/    /'
 	while read -r piece result commit seed _; do
 		[ "$result" = failed ] || continue

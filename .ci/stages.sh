@@ -10,8 +10,8 @@ unset $(git rev-parse --local-env-vars 2>/dev/null) # a git hook sets GIT_DIR, w
 common=$(mktemp -d)                                 # a folder for all stages
 trap 'rm -rf "$common"' EXIT
 
-# The released commits, the oldest first. Code written for their exported API must still compile.
-released=(fef286834501 ab1da8a53954 42a42530822a 2b2c81b5edf0 7ad81bb77171 57fe1b96d9b9 a7cda2a88589 6242ed6bf906)
+# The programs and the commands in the manual of this commit must still work.
+last_release=6f751d4e
 
 # The folders of the modules that have packages. Each has the path raftsim/FOLDER, except the example docs/counter.
 modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted scenarios/hosted/hashicorp scenarios/hosted/simclient internal/command/cifiles/nights docs/counter)

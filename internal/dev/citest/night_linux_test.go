@@ -13,7 +13,7 @@ import (
 
 // smallChecks replaces .ci/checks.sh. Each piece logs its name and seed, and then runs the script of its name, if the commit has one.
 const smallChecks = `source .ci/stages.sh
-released=("$(git rev-list --max-parents=0 HEAD)")
+last_release=$(git rev-list --max-parents=0 HEAD)
 commit_checks=(quick) night_checks=(one)
 pieces_of() { printf 'one/%s\n' a b c; }
 stage_one() { echo "$1 $RAPID_SEED" >>"$LOG"; [ ! -e "$1" ] || source "./$1"; }
@@ -68,7 +68,7 @@ func TestNightsKeepTheirResultsAcrossCommits(t *testing.T) {
 		{name: "the failed piece comes first", script: "true" + save + ages + `sed -i s/2001-/2009-/ "$RAFTSIM_NIGHT/results.txt"; ` + night, ran: "b a c"},
 		{name: "a broken commit does not end a night", script: ages + `echo "(cd '$PWD' && echo 'if' >>.ci/checks.sh && git add . && ` + commit + `)" >b` + save + night, ran: "b c a"},
 		{name: "its revert", script: "git checkout -q HEAD~ .ci && rm b" + save},
-		{name: "a shallow clone", script: `git clone -q --depth 3 "file://$PWD" "$LOG.clone"; cd "$LOG.clone"; sed -i 's/^released=.*/released=(0123456789ab)/' .ci/checks.sh; .ci/nightly --status`, shows: "0 of 3"},
+		{name: "a shallow clone", script: `git clone -q --depth 3 "file://$PWD" "$LOG.clone"; cd "$LOG.clone"; sed -i 's/^last_release=.*/last_release=0123456789ab/' .ci/checks.sh; .ci/nightly --status`, shows: "0 of 3"},
 		{name: "all have passed", script: release, shows: "(?s)0 of 3 pieces.*have not passed on this commit: run quick"},
 		{name: "the time ends a night", script: "echo 'sleep 1' >b" + save + ages + ".ci/nightly --time 1s", ran: "b"},
 		{

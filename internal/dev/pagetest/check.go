@@ -22,6 +22,10 @@ type Options struct {
 	CampaignFlags string
 }
 
+// Released returns the folder with the source of a release, whose manual the tests read in place of today's, or "".
+// .ci/released.sh sets it.
+func Released() string { return os.Getenv("RAFTSIM_RELEASED") }
+
 // Check runs the commands that a page has for one folder, each in a shell and in a subtest "line-N".
 // Both paths begin at the root of the repository. Write them as literals: [Complete] looks for the call.
 func Check(t *testing.T, name, folder string, opts Options) {

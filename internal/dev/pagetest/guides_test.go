@@ -34,7 +34,7 @@ var bareCommand = regexp.MustCompile(`(?m)^    ((\w+=\S+ )*((worker/)?simrun(-ho
 // guideCommands returns the commands without "$ " of each page of the manual that has some, in blocks.
 func guideCommands(t *testing.T) map[string][][]command {
 	t.Helper()
-	const docs = "../../../docs/"
+	docs := filepath.ToSlash(cmp.Or(Released(), "../../..")) + "/docs/"
 	pages, _ := filepath.Glob(docs + "*/*.md") // the pattern is valid
 	all := map[string][][]command{}
 	for _, file := range pages {
@@ -107,7 +107,7 @@ func (g guide) follow(t *testing.T, r *reader, block []command) {
 		if want := valueFor(c, g.exits); code != want {
 			t.Fatalf("%s: exit code %d, want %d\n%s", text, code, want, output)
 		}
-		if err := c.compare(output); c.result != "" && err != nil {
+		if err := c.judge(code, output); c.result != "" && err != nil {
 			t.Errorf("%s: %v", text, err)
 		}
 		enter = fmt.Sprintf(`cd "$(cat %q)"`, last)

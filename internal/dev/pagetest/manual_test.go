@@ -114,6 +114,7 @@ func newReader(t *testing.T, root string) *reader {
 	if err := os.CopyFS(r.root, sources{os.DirFS(root)}); err != nil {
 		t.Fatal(err)
 	}
+	r.takeReleasedFiles(t)
 	// With -trimpath, Go's cache serves every copy.
 	r.env = append(os.Environ(), "GOFLAGS=-trimpath -buildvcs=false", "GOWORK=off", "GOBIN="+bin,
 		"GIT_CEILING_DIRECTORIES="+filepath.Dir(r.root), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
@@ -131,7 +132,7 @@ func (r *reader) follow(c command) error {
 	if c.result == "" && err == nil {
 		return nil
 	}
-	return c.compare(string(output))
+	return c.judge(shell.ProcessState.ExitCode(), string(output))
 }
 
 // sources is a repository without hidden files other than .ci, and without what the commands of the manual leave in it.

@@ -1,0 +1,50 @@
+# Tries the manual of the last release with today's code. It needs .ci/stages.sh.
+
+# has_released_manual unpacks the release, so that the tests of the manual read its pages. Without it, it fails and notes a skipped check.
+has_released_manual() {
+	if ! git cat-file -e "$last_release^{commit}" 2>/dev/null; then
+		skip "the manual of commit $last_release" "the git history here does not contain that commit"
+		return 1
+	fi
+	export RAFTSIM_RELEASED=$work/released
+	mkdir "$RAFTSIM_RELEASED"
+	git archive "$last_release" | tar x -C "$RAFTSIM_RELEASED"
+}
+
+# follow_released_pages PATTERN runs the commands of the pages whose names match.
+follow_released_pages() { full_tests ./internal/dev/pagetest -run "^TestCommandsOfThe(Tutorials|Guides)\$/^($1).md\$"; }
+
+# build_released_programs gives each program a module of its own, as its user would. It runs the examples, and the counter's contract.
+build_released_programs() (
+	local today=$PWD file folder
+	cd "$RAFTSIM_RELEASED"
+	mkdir "$work"/{linked,starter}
+	cp --parents raft/{front,server}/example*_test.go raft/server/inbox_test.go checker/example*_test.go scenarios/naive/*.go "$work/linked"
+	cp "$today"/go.{mod,sum} "$work/linked"
+	cp -R internal/command/start/sim/{client,server,go.mod.txt} "$work/starter"
+	for file in $(find "$work/starter" -name '*.txt'); do mv "$file" "${file%.txt}"; done
+	cp -R testdata/library scenarios/hosted/hashicorp/node "$work"
+	cp "$today"/scenarios/hosted/examples/hashicorp/go.{mod,sum} "$work/library"
+	cp "$today"/scenarios/hosted/hashicorp/go.{mod,sum} "$work/node"
+	cp -R docs/counter scenarios/hosted/examples "$work"
+
+	for folder in "$work"/{linked,library,node}; do go -C "$folder" mod edit -module raftsim/released; done
+	for folder in "$work"/{linked,starter,library,node,counter}; do
+		use_modules_of "$today" "$folder"
+		go -C "$folder" vet -mod=mod ./...
+	done
+	for folder in "$work"/examples/*/client; do
+		[ -f "$folder/../go.mod" ] || continue
+		use_modules_of "$today" "$folder"
+		go -C "$folder" vet -mod=mod .
+	done
+	go -C "$work/linked" test -mod=mod -run '^Example' ./raft/... ./checker
+	go -C "$work/counter" test -mod=mod -run Contract .
+)
+
+# use_modules_of REPOSITORY FOLDER lets the module of a folder import raftsim from a repository.
+use_modules_of() {
+	local flags=(-replace "raftsim=$1") module
+	for module in scenarios/hosted{,/simclient,/hashicorp}; do flags+=(-replace "raftsim/$module=$1/$module"); done
+	go -C "$2" mod edit "${flags[@]}"
+}
