@@ -15,13 +15,15 @@ import (
 	"path/filepath"
 	"slices"
 
+	"raftsim/internal/run/origin"
 	"raftsim/sim"
 )
 
 // Writer collects the files of a bundle. Write reports the first error of the methods that add one.
 type Writer struct {
 	Manifest
-	Path string // of the archive
+	Path    string         // of the archive
+	Ignored origin.Ignored // the engines leave out these files
 
 	listed   map[File]bool
 	paths    map[Hash]string

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -20,13 +21,15 @@ import (
 const bundleHelp = `
 
 With --cluster, the bundle has the servers, and their flags become its defaults. With PACKAGES, it has those Go tests, and all
-files of their module that tests can read. --race and --cover add builds, which the same flags select later.`
+files of their module that tests can read. It leaves out the files that git ignores, unless --include names them.
+--race and --cover add builds, which the same flags select later.`
 
 // extendBundle lets the command bundle take Go tests.
 func (s *source) extendBundle(cmd *cobra.Command) {
 	cmd.Use += " [PACKAGES]"
 	cmd.Long += bundleHelp
 	cmd.Args = cobra.ArbitraryArgs
+	cmd.Flags().StringArrayVar(&s.packedPaths, "include", nil, "pack this file or folder, `PATH`, although git ignores it; may be repeated")
 	var all pflag.FlagSet
 	s.packedFlags.Add(&all)
 	for _, name := range testBuildFlags {
@@ -39,6 +42,26 @@ var testBuildFlags = []string{"tags", "cgo", "linker-flags", "clock-takes-time"}
 
 // Pack implements subject.Source.
 func (s *source) Pack(cmd *cobra.Command, w *bundle.Writer) error {
+	for _, name := range s.packedPaths {
+		path, _ := filepath.Abs(name) // without a working directory, Lstat fails
+		if _, err := os.Lstat(path); err != nil || name == "" {
+			return fmt.Errorf("--include %q: must be a file or a folder", name)
+		}
+		w.Ignored.Except = append(w.Ignored.Except, path)
+	}
+	if err := s.packSubject(cmd, w); err != nil {
+		return err
+	}
+	leftOut, err := w.Ignored.LeftOut()
+	if len(leftOut) > 0 && err == nil {
+		const mostNamed = 5
+		fmt.Fprintf(cmd.ErrOrStderr(), "note: the bundle lacks what git ignores, unless --include names it; such paths: %d, such as %q\n",
+			len(leftOut), leftOut[:min(len(leftOut), mostNamed)])
+	}
+	return err
+}
+
+func (s *source) packSubject(cmd *cobra.Command, w *bundle.Writer) error {
 	changed := cmd.Flags().Changed
 	switch {
 	case changed("env"):

@@ -17,6 +17,9 @@ import (
 
 const bundleSecret = "a-secret-of-the-build-machine"
 
+// ignoredSecret is no constant, because some bundles contain the program of these tests.
+var ignoredSecret = strings.ToUpper(bundleSecret)
+
 // worker is an ordinary user without Go, who can write only to the folder work.
 type worker struct {
 	*testing.T
@@ -178,5 +181,25 @@ func bundleOfTests(t *testing.T, maker string) {
 	simrun(t, cli.ExitPass, "bundle --list "+w.top+"/b.tgz", "program child", "/src/a/a_test.go")
 	simrun(t, cli.ExitUsage, "bundle -o b --env TOKEN ./...", "no variables")
 	tool(t, true, "sh", "-ec", "rm -r .git; git init -q; echo .env | tee .env >.gitignore")
-	simrun(t, cli.ExitPass, "bundle -o b ./ab", `has ".env", which git does not track`)
+	must(0, os.WriteFile(".env", []byte(ignoredSecret), 0o644))
+	must(0, os.Symlink("../.env", "ab/link"))
+	simrun(t, cli.ExitPass, "bundle -o b ./ab", "lacks what git ignores", `has "go.mod", which git does not track`)
+	tool(t, false, "zgrep", ignoredSecret, "b")
+	simrun(t, cli.ExitPass, "bundle -o b ./ab --include .env")
+	tool(t, true, "zgrep", ignoredSecret, "b")
+	simrun(t, cli.ExitUsage, "bundle -o b ./ab --include missing", "must be a file or a folder")
+}
+
+func TestABundleLacksIgnoredFilesOfABinary(t *testing.T) {
+	needsPython(t)
+	t.Chdir(t.TempDir())
+	simrun(t, cli.ExitPass, "init cluster --binary /bin/true")
+	edit("cluster.toml", `# include = ["/usr/share/myserver"]`, `include = ["app", "built"]`)
+	const files = `git init -q; printf '.env\nbuilt\n' >.gitignore; mkdir app built; echo "$0" >app/.env; echo "$0" | tr - + >built/named`
+	tool(t, true, "sh", "-ec", files, ignoredSecret)
+	simrun(t, cli.ExitPass, "--cluster . bundle -o b", "such paths: 1,", "app/.env")
+	tool(t, false, "zgrep", ignoredSecret, "b")
+	tool(t, true, "zgrep", strings.ReplaceAll(ignoredSecret, "-", "+"), "b")
+	simrun(t, cli.ExitPass, "--cluster . bundle -o b --include app")
+	tool(t, true, "zgrep", ignoredSecret, "b")
 }

@@ -69,7 +69,7 @@ func (s *source) packTests(cmd *cobra.Command, w *bundle.Writer) error {
 				return &subject.BuildError{Err: err}
 			}
 			all.Packages = append(all.Packages, packed)
-			untracked = append(untracked, system.Untracked()...)
+			untracked = append(untracked, system.Untracked(w)...)
 		}
 	}
 	slices.Sort(untracked)

@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/bundle"
 	"raftsim/internal/command/subject"
 	"raftsim/internal/gotest"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
@@ -65,6 +66,7 @@ type source struct {
 	bundle      *bundle.Flag
 	bundled     *cluster.Bundled // nil unless the command tests the servers of a bundle
 	packedFlags gotest.Flags     // of the command bundle
+	packedPaths []string         // its flag --include
 
 	noSeedFiles bool
 }
@@ -156,6 +158,11 @@ func (s *source) Open(r subject.Request) (*subject.Subject, error) {
 
 // openProgram returns the subject for a WebAssembly program.
 func (s *source) openProgram(r subject.Request, folder string) (*subject.Subject, error) {
+	for _, name := range seedflags.Variables(string(r.SeedText)) {
+		if _, isSet := os.LookupEnv(name); !isSet && r.Runs {
+			return nil, fmt.Errorf("%s: the program needs the variable %q, which is not set: set it in your shell", r.SeedFile, name)
+		}
+	}
 	if s.built != nil {
 		return s.built, nil
 	}

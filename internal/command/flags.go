@@ -47,7 +47,7 @@ func (f *flags) add(root *cobra.Command) {
 	set.StringVar(&f.cluster, bare(cluster.FlagCluster), "", "test the real servers of this cluster.toml: the `file` or its folder")
 	set.StringArrayVar(&f.serverArgs, bare(cluster.FlagServerArg), nil, "give each server this further `argument`; may be repeated")
 	set.StringArrayVar(&f.settings, bare(clusterfile.FlagSetting), nil, "give a setting of cluster.toml one value in all runs, `NAME=VALUE`; may be repeated")
-	set.StringArrayVar(&f.env, "env", nil, "give Go tests this variable, `NAME=VALUE`, or NAME for its value here; may be repeated")
+	set.StringArrayVar(&f.env, "env", nil, "give Go tests this variable, `NAME=VALUE`, or NAME for its value here, which no file gets; may be repeated")
 	set.StringVar(&f.cover.profile, "cover", "", "report which code of the servers no run reached, and write Go's coverage profile to this `file`")
 	set.StringVar(&f.cover.packages, "cover-packages", "", "with --cover: these `patterns` of packages instead of the module under test")
 	set.StringVar(&f.debug.place, "debug", "", "wait for a debugger at `PROCESS@TIME`, like n2@1.5s")

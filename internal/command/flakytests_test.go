@@ -321,7 +321,7 @@ func TestLikeGoTest(t *testing.T) {
 	simrun(t, cli.ExitViolation, "test -run TestOne -short --known known.toml --shrink 0", "found mine  seed 1: TestOne", "got 2")
 	for line, part := range map[string]string{
 		"test -run a/*": "--run: error parsing", "test -cover": "run go test", "test a_test.go": "name packages", "test -vet all": "run go vet", "test -mod mod": "never changes go.mod", "test -parallel 0": "1 or more",
-		"test -cpu 0": "one number from 1 to 32", "test -list .": "go test -list", "test -shuffle x": "off, on or a number", "test --env UNSET_HERE": "must be NAME=VALUE", "test --max-delay 1h": "must be 0 to 1m",
+		"test -cpu 0": "one number from 1 to 32", "test -list .": "go test -list", "test -shuffle x": "off, on or a number", "test --env UNSET_HERE": "which is not set", "test --max-delay 1h": "must be 0 to 1m",
 		"test -json --format junit": "not both", "test -count 0": "above 0", "test --shard 3": "--shard", "test --cluster .": "takes no --cluster",
 		"run calm --env A=1": "--env is for the command test",
 	} {

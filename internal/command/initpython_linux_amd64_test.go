@@ -94,7 +94,7 @@ func TestInitKeepsTheLibraryPathOfTheShell(t *testing.T) {
 	const build = `echo 'int f(){return 0;}' | gcc -shared -xc -o libf.so - && echo 'int f(); int main(){return f();}' | gcc -xc -o server - -L. -lf`
 	must(exec.Command("sh", "-c", build).Output())
 	simrun(t, cli.ExitUsage, "init cluster --binary ./server", "in your shell")
-	t.Setenv("LD_LIBRARY_PATH", folder)
+	t.Setenv("LD_LIBRARY_PATH", "/private:"+folder+":/unused")
 	simrun(t, cli.ExitPass, "init cluster --binary ./server")
 	if file := must(cluster.LoadFile(".")); file.Roles[0].Builds[0].LibraryPath != folder {
 		t.Error(textOf("cluster.toml"))

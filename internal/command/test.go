@@ -191,7 +191,7 @@ func (t *testCommand) checkArgs() error {
 
 // run runs the tests of the packages that the command line names.
 func (t *testCommand) run(wasm *WebAssembly) error {
-	if err := cmp.Or(refuseInherited(t.cmd, t.cmd.CommandPath(), "env", "format", "race", "bundle"), t.flags.Check()); err != nil {
+	if err := cmp.Or(refuseInherited(t.cmd, t.cmd.CommandPath(), "env", "format", "race", "bundle"), t.flags.Check(), t.flags.CheckEnvironment()); err != nil {
 		return err
 	}
 	for _, idle := range idleFlags {

@@ -1,6 +1,6 @@
 package gotest
 
-// A bundle has all results of Compile. Its files are exactly those of the simulated machine.
+// A bundle has all results of Compile. Its files are those of the simulated machine that git does not ignore.
 
 import (
 	"cmp"
@@ -73,6 +73,10 @@ func (s *System) Pack(w *bundle.Writer) (bundle.Hash, error) {
 		p.Children = append(p.Children, child)
 	}
 	for _, f := range m.files {
+		if w.Ignored.LeavesOut(m.root, m.outside(f.Name)) {
+			p.Hash = hashWith(p.Hash, "without", f.Name)
+			continue
+		}
 		packed := packedFile{Name: []byte(f.Name), Mode: f.Mode}
 		if !strings.HasSuffix(f.Name, "/") {
 			packed.Content = w.Add(f.Name, f.Content)
@@ -83,10 +87,11 @@ func (s *System) Pack(w *bundle.Writer) (bundle.Hash, error) {
 }
 
 // Untracked returns origin.Untracked for the files that Pack adds.
-func (s *System) Untracked() []string {
+func (s *System) Untracked(w *bundle.Writer) []string {
 	var names []string
 	for _, f := range s.module.files {
-		if name, ok := strings.CutPrefix(f.Name, "/src/"); ok && len(f.Content) > 0 {
+		isPacked := !w.Ignored.Has(s.module.root, s.module.outside(f.Name))
+		if name, ok := strings.CutPrefix(f.Name, "/src/"); ok && isPacked && len(f.Content) > 0 {
 			names = append(names, name)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -35,7 +34,7 @@ type Flags struct {
 	Timeout         time.Duration // of virtual time; 0 for no limit
 	HasTimeout      bool          // the flag is given, so no hang ends before it; see hangs.go
 	MaxDelay        time.Duration
-	Env             []string // NAME=VALUE, or NAME before Check
+	Env             []string // NAME=VALUE, or NAME; see variables.go
 	Args            []string
 	MaySkip         []string // PACKAGE or PACKAGE=TEXT; it changes no run, so seed files lack it
 }
@@ -87,7 +86,7 @@ func (v notedValue) Set(text string) error {
 	return v.Value.Set(text)
 }
 
-// Check refuses wrong values. It gives the variables that have only a name their values from the environment.
+// Check refuses wrong values.
 func (f *Flags) Check() error {
 	for _, p := range [...]struct{ name, pattern string }{{"run", f.Run}, {"skip", f.Skip}} {
 		parts := []string{p.pattern}
@@ -129,20 +128,7 @@ func (f *Flags) Check() error {
 			return fmt.Errorf("--may-skip %q: must be PACKAGE or PACKAGE=TEXT, with the import path of one package", declared)
 		}
 	}
-	var env []string
-	for _, variable := range f.Env {
-		name, value, given := strings.Cut(variable, "=")
-		if !given {
-			value, given = os.LookupEnv(name)
-		}
-		if name == "" || !given {
-			return fmt.Errorf("--env %q: must be NAME=VALUE, or the name of a variable that is set", variable)
-		}
-		env = slices.DeleteFunc(env, func(earlier string) bool { return strings.HasPrefix(earlier, name+"=") })
-		env = append(env, name+"="+value)
-	}
-	f.Env = env
-	return nil
+	return f.checkVariables()
 }
 
 // BuildTags returns the single tags.

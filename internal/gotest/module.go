@@ -135,6 +135,11 @@ func (m *moduleCopy) inside(name string) string {
 	return path.Join("/src", filepath.ToSlash(strings.TrimPrefix(name, m.root)))
 }
 
+// outside is the reverse of inside.
+func (m *moduleCopy) outside(name string) string {
+	return filepath.Join(m.root, strings.TrimPrefix(name, "/src"))
+}
+
 // add copies a folder without the folder except, .git, simrun-out and the folders of the command. A link becomes a copy of its
 // target; those of folders come last. It leaves out files that it may not read.
 func (m *moduleCopy) add(folder, except string) error {
@@ -188,10 +193,14 @@ func (m *moduleCopy) addFile(name string, info os.FileInfo) {
 	m.put(native.File{Name: inside, Content: c.bytes})
 	m.room -= info.Size()
 	if !m.shared.isOwn(info) {
-		h := fnv.New64a()
-		fmt.Fprintln(h, m.hash, inside, c.hash)
-		m.hash = h.Sum64()
+		m.hash = hashWith(m.hash, inside, c.hash)
 	}
+}
+
+func hashWith(hash uint64, words ...any) uint64 {
+	h := fnv.New64a()
+	fmt.Fprintln(h, append([]any{hash}, words...)...)
+	return h.Sum64()
 }
 
 func (m *moduleCopy) put(f native.File) {

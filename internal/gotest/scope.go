@@ -54,6 +54,6 @@ func (s *System) Tested(string) *evidence.Tested {
 	if f.Short {
 		t.AddSearch("-short", -1)
 	}
-	t.AddSearch(fmt.Sprintf("tags, variables and arguments (%08x)", hashOf(slices.Concat(f.BuildTags(), f.Env, f.Args))), 1)
+	t.AddSearch(fmt.Sprintf("tags, variables and arguments (%08x)", hashOf(slices.Concat(f.BuildTags(), f.withValues().Env, f.Args))), 1)
 	return t
 }

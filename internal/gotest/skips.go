@@ -173,6 +173,6 @@ func (w *world) countSkips(c *evidence.Counts) {
 
 // withholds reports whether the caller has set a variable that the tests do not get.
 func (f *Flags) withholds(name string) bool {
-	isPassed := slices.ContainsFunc(f.Env, func(variable string) bool { return strings.HasPrefix(variable, name+"=") })
+	isPassed := slices.ContainsFunc(f.Env, func(variable string) bool { return variableName(variable) == name })
 	return os.Getenv(name) != "" && name != "HOME" && !isPassed
 }

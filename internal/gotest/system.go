@@ -197,7 +197,7 @@ func (s *System) build() string {
 	if s.hash.Load() == nil {
 		return ""
 	}
-	return fmt.Sprintf("%s+%08x", s.Programs(), hashOf(s.Flags.remembered(s.Package.Name)))
+	return fmt.Sprintf("%s+%08x", s.Programs(), hashOf(s.Flags.withValues().remembered(s.Package.Name)))
 }
 
 // Programs returns a hash of the tests and their programs, for a store.
@@ -205,7 +205,7 @@ func (s *System) Programs() string { return s.hash.Load().(string)[:16] }
 
 // Configuration returns a hash of the flags and of the files that the tests can read, for a store.
 func (s *System) Configuration() string {
-	flags := append(s.Flags.remembered(s.Package.Name), s.Flags.MaySkip...)
+	flags := append(s.Flags.withValues().remembered(s.Package.Name), s.Flags.MaySkip...)
 	return fmt.Sprintf("%08x%016x", hashOf(flags), s.module.hash)
 }
 

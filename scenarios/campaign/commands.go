@@ -120,3 +120,13 @@ func Quoted(s string) string {
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
+
+// Inherited returns the words with which a shell command passes on some variables, which are NAME=VALUE. A value may be a
+// secret, so the words have only the names. The shell refuses the command if a variable is not set.
+func Inherited(variables []string) (words []string) {
+	for _, variable := range variables {
+		name, _, _ := strings.Cut(variable, "=")
+		words = append(words, name+`="${`+name+`?}"`)
+	}
+	return words
+}

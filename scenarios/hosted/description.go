@@ -2,12 +2,14 @@ package hosted
 
 import (
 	"raftsim/checker"
+	"raftsim/internal/run/seedflags"
 	"raftsim/scenarios"
 )
 
 // Describe implements scenarios.Describer.
 func (p protocol) Describe() scenarios.Description {
-	return scenarios.Description{Records: true, Rules: append(commonRules(), p.Rules()...), Build: p.Build(), Options: ownOptions()}
+	flags := seedflags.OfVariables(p.program.Inherited)
+	return scenarios.Description{Flags: flags, Records: true, Rules: append(commonRules(), p.Rules()...), Build: p.Build(), Options: ownOptions()}
 }
 
 // ownOptions returns the options whose usual text speaks of raftsim's own Raft, or has other limits.

@@ -17,6 +17,8 @@ import (
 type Program struct {
 	Name string   // the first argument of its processes
 	Env  []string // further variables of their environment, as "KEY=value"
+	// Inherited names the variables of the command from which Env has its values. Seed files keep only these names.
+	Inherited []string
 
 	code *wasi.Program
 	hash []byte // of the WebAssembly code

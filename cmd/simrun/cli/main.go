@@ -58,12 +58,8 @@ type Call = subject.Call
 
 // call returns the beginning of a shell command that starts the program.
 func (o *Options) call(command string) string {
-	var words []string
 	extra := cmp.Or(o.Call, new(Call))
-	for _, variable := range extra.Environment {
-		name, value, _ := strings.Cut(variable, "=")
-		words = append(words, name+"="+campaign.Quoted(value))
-	}
+	words := campaign.Inherited(extra.Environment)
 	words = append(words, campaign.Program(cmp.Or(command, o.Name)))
 	for _, argument := range extra.Arguments {
 		if !strings.HasPrefix(argument, "-") {

@@ -96,7 +96,7 @@ func TestFindsTheModule(t *testing.T) {
 		t.Errorf("%d warnings:\n%s", n, text)
 	}
 	contains(t, read(t, root, script.path), "\ncd ./sim/\n", "go build -C ../tools ",
-		`{ exec env PROGRAM_MODE='a b' "$program" --cluster ./cluster.toml '--server-arg=--name=$a b' "$@"; }`)
+		`{ exec env PROGRAM_MODE="${PROGRAM_MODE?}" "$program" --cluster ./cluster.toml '--server-arg=--name=$a b' "$@"; }`)
 	contains(t, read(t, root, ".github/workflows/simrun-night.yml"), `path: "sim/simrun-ci/store"`)
 }
 

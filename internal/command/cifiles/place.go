@@ -140,11 +140,7 @@ func (p *place) contains(folder, name string) bool {
 }
 
 func (p *place) findCall(program Program) error {
-	var words []string
-	for _, variable := range program.Environment {
-		name, value, _ := strings.Cut(variable, "=")
-		words = append(words, name+"="+campaign.Quoted(value))
-	}
+	words := campaign.Inherited(program.Environment)
 	words = append(words, `"$program"`)
 	for _, argument := range program.Arguments {
 		if !strings.HasPrefix(argument, "-") && !p.contains(p.current, argument) {

@@ -5,6 +5,7 @@ package subject
 import (
 	"context"
 	"io"
+	"regexp"
 	"strconv"
 	"time"
 
@@ -124,7 +125,7 @@ type Setup interface {
 
 // Call describes a command that builds the program under test.
 type Call struct {
-	// Reports and seed files write Environment (NAME=VALUE) and Arguments into each command that they name.
+	// Reports and seed files write Arguments, and the names in Environment (NAME=VALUE), into each command that they name.
 	Environment []string
 	Arguments   []string
 	// Rebuild returns the catalogue with the program as another commit has it. folder returns the folder of
@@ -149,5 +150,8 @@ func (e Exit) Error() string { return "exit code " + strconv.Itoa(int(e)) }
 // BuildError is an error whose lines must stay apart, such as the output of a compiler.
 type BuildError struct{ Err error }
 
-func (e *BuildError) Error() string { return e.Err.Error() }
+// credentials matches the user and the password of a URL. The go command prints those of GOPROXY in part.
+var credentials = regexp.MustCompile(`://[^/\s]+@`)
+
+func (e *BuildError) Error() string { return credentials.ReplaceAllString(e.Err.Error(), "://") }
 func (e *BuildError) Unwrap() error { return e.Err }

@@ -39,7 +39,7 @@ func packBinary(ctx context.Context, s Source) (*program.Executable, error) {
 }
 
 func (s Source) collect() (*image.Collection, error) {
-	return image.Collect(image.Source{Dir: s.Dir, Binary: s.Binary, Root: s.Image, Include: s.Include, LibraryPath: s.LibraryPath})
+	return image.Collect(image.Source{Dir: s.Dir, Binary: s.Binary, Root: s.Image, Include: s.Include, LibraryPath: s.LibraryPath, Omits: s.Omits})
 }
 
 // inputsOfBinary is Inputs.

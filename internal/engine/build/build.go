@@ -58,6 +58,7 @@ type Source struct {
 	// Binary names a finished program in place of Package. image.Source explains these fields.
 	Binary, Image, LibraryPath string
 	Include                    []string
+	Omits                      func(folder, file string) bool
 	IdleFork                   bool // see program.Executable
 	// Progress is called now and then while the go command has much to download or compile. It may be nil.
 	Progress func(Progress)

@@ -198,8 +198,8 @@ func TestIgnoredFlagsAreNamed(t *testing.T) {
 	if got := IgnoredFlags(t.Context()); got != "" {
 		t.Error(got)
 	}
-	t.Setenv("GOFLAGS", "-tags=prod -trimpath --mod=vendor -modfile=other.mod -ldflags=-X=main.mode=fast")
-	if got := IgnoredFlags(t.Context()); !strings.Contains(got, "without -tags=prod --mod=vendor -modfile=other.mod -ldflags=-X=main.mode=fast of") {
+	t.Setenv("GOFLAGS", "-tags=prod -trimpath --mod=vendor -modfile=other.mod '-ldflags=-s -X=main.key=secret'")
+	if got := IgnoredFlags(t.Context()); !strings.Contains(got, "without -tags -mod -modfile -ldflags of") {
 		t.Errorf("got %q", got)
 	}
 }

@@ -3,6 +3,7 @@ package build
 import (
 	"context"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -10,13 +11,19 @@ import (
 // harmlessFlags change nothing that a program does. Program has its own -buildvcs and -trimpath.
 var harmlessFlags = []string{"a", "buildvcs", "count", "failfast", "json", "modcacherw", "p", "timeout", "trimpath", "v", "vet", "x"}
 
-// IgnoredFlags returns a sentence that names the user's GOFLAGS which Program leaves out, or "".
+// goFlag matches a flag of GOFLAGS, which may be in quotes, and captures its name.
+var goFlag = regexp.MustCompile(`'-+(\w+)[^']*'|"-+(\w+)[^"]*"|-+(\w+)\S*`)
+
+// IgnoredFlags returns a sentence that names the user's GOFLAGS which Program leaves out, or "". It lacks their values,
+// which may be secrets.
 func IgnoredFlags(ctx context.Context) string {
 	out, _ := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output() // Program reports a go command that fails
-	ignored := slices.DeleteFunc(strings.Fields(string(out)), func(flag string) bool {
-		name, _, _ := strings.Cut(strings.TrimLeft(flag, "-"), "=")
-		return !strings.HasPrefix(flag, "-") || slices.Contains(harmlessFlags, name)
-	})
+	var ignored []string
+	for _, m := range goFlag.FindAllStringSubmatch(string(out), -1) {
+		if name := m[1] + m[2] + m[3]; !slices.Contains(harmlessFlags, name) {
+			ignored = append(ignored, "-"+name)
+		}
+	}
 	if len(ignored) == 0 {
 		return ""
 	}

@@ -34,6 +34,8 @@ type Source struct {
 	Root        string   // an unpacked container image with Binary and its libraries; "" for this machine
 	Include     []string // further files and folders of this machine
 	LibraryPath string   // the LD_LIBRARY_PATH of the program
+	// Omits leaves out a file below a folder of Include. It gets the paths of both on this machine, and may be nil.
+	Omits func(folder, file string) bool
 }
 
 // File is a node with its origin on this machine.
@@ -49,11 +51,12 @@ type Collection struct {
 	Program string // its path for a guest, which may be a link
 	files   map[string]*File
 	bytes   int64
-	dir     string          // Source.Dir, absolute
-	usesDir bool            // ownFolder shows it
-	root    string          // the folder of this machine from which other new files come
-	listed  map[string]bool // the folders of that root whose files are collected
-	denied  string          // the last file that look could not read
+	dir     string                 // Source.Dir, absolute
+	usesDir bool                   // ownFolder shows it
+	root    string                 // the folder of this machine from which other new files come
+	listed  map[string]bool        // the folders of that root whose files are collected
+	denied  string                 // the last file that look could not read
+	omits   func(file string) bool // for the folder that is being included; it may be nil
 }
 
 // Collect finds the files of a source. It runs no program.
@@ -77,7 +80,7 @@ func Collect(s Source) (*Collection, error) {
 	c.useRoot("/")
 	var named []string
 	for _, name := range c.withBasicCommands(s.Include) {
-		inside, err := c.include(name)
+		inside, err := c.include(name, s.Omits)
 		if err != nil {
 			return nil, fmt.Errorf("include: %q: %w", name, err)
 		}
@@ -180,7 +183,7 @@ func (c *Collection) withBasicCommands(names []string) []string {
 }
 
 // include returns the path at which a guest finds the name. A name that Source.Dir lacks can be that of a command.
-func (c *Collection) include(name string) (string, error) {
+func (c *Collection) include(name string, omits func(folder, file string) bool) (string, error) {
 	inside := ""
 	if _, err := os.Lstat(c.absolute(name)); err != nil && !strings.Contains(name, "/") {
 		inside = c.inProgramFolders(name)
@@ -191,6 +194,10 @@ func (c *Collection) include(name string) (string, error) {
 	}
 	if c.find(inside) == nil {
 		return "", errors.New("must be a command, a file or a folder of this machine that you can read, outside /proc, /sys and /dev")
+	}
+	if omits != nil {
+		c.omits = func(file string) bool { return omits(c.origin(inside), file) }
+		defer func() { c.omits = nil }()
 	}
 	return inside, c.addTree(inside)
 }
@@ -217,10 +224,11 @@ func (c *Collection) addTree(name string) error {
 		return unreadable(c.origin(f.Path))
 	}
 	for _, e := range entries {
-		if e.Name() == ".git" {
+		below := path.Join(f.Path, e.Name())
+		if e.Name() == ".git" || c.omits != nil && c.omits(c.origin(below)) {
 			continue
 		}
-		if err := c.addTree(path.Join(f.Path, e.Name())); err != nil {
+		if err := c.addTree(below); err != nil {
 			return err
 		}
 	}

@@ -169,7 +169,11 @@ func (p *packer) module(c *clusterfile.RequestClient) (string, error) {
 }
 
 func (p *packer) program(ctx context.Context, name string, source build.Source) (*native.Binary, error) {
-	b, err := buildAndOpen(ctx, source)
+	withoutIgnored := source
+	if source.Binary != "" {
+		withoutIgnored.Omits = p.omits
+	}
+	b, err := buildAndOpen(ctx, withoutIgnored)
 	if err != nil {
 		return nil, err
 	}
@@ -196,6 +200,12 @@ func (p *packer) program(ctx context.Context, name string, source build.Source) 
 		}
 	}
 	return b, nil
+}
+
+// omits leaves out the ignored files of an included folder. If git ignores that whole folder, cluster.toml has named its files.
+func (p *packer) omits(folder, file string) bool {
+	ignored := &p.writer.Ignored
+	return !ignored.Has(folder, folder) && ignored.LeavesOut(folder, file)
 }
 
 func (p *packer) types(ctx context.Context, client int, w grpcclient.Wanted, server build.Source) ([]byte, error) {

@@ -40,6 +40,10 @@ func open(folder string, runs bool) (_ *subject.Subject, err error) {
 	}
 	s := &subject.Subject{Name: "the program in the folder " + folder + ", as WebAssembly"}
 	program.Env, s.Call.Environment = environment(os.Environ())
+	for _, variable := range s.Call.Environment {
+		name, _, _ := strings.Cut(variable, "=")
+		program.Inherited = append(program.Inherited, name)
+	}
 	s.Call.Rebuild = func(_ context.Context, folderOfCommit func(string) (string, error)) (*scenarios.Catalogue, error) {
 		directory, err := folderOfCommit(folder)
 		if err != nil {
@@ -49,7 +53,7 @@ func open(folder string, runs bool) (_ *subject.Subject, err error) {
 		if err != nil {
 			return nil, err
 		}
-		old.Name, old.Env = filepath.Base(folder), program.Env
+		old.Name, old.Env, old.Inherited = filepath.Base(folder), program.Env, program.Inherited
 		return scenarios.NewCatalogue(hosted.Scenarios(old)...)
 	}
 	s.Catalogue, err = scenarios.NewCatalogue(hosted.Scenarios(program)...)

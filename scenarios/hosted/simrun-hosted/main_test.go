@@ -1,9 +1,12 @@
 package main
 
 import (
+	"os"
 	"slices"
 	"strings"
 	"testing"
+
+	"raftsim/cmd/simrun/cli"
 )
 
 // The order of the variables in the environment of the command depends on the shell. The program and
@@ -18,6 +21,19 @@ func TestEnvironmentHasOneOrder(t *testing.T) {
 			t.Errorf("%q: %q and %q", all, program, call)
 		}
 	}
+}
+
+func TestValuesOfTheEnvironmentStayOutOfFilesAndCommands(t *testing.T) {
+	const secret = "made-up-key"
+	enterModule(t, map[string]string{"main.go": "package main\n\nfunc main() {}\n"})
+	t.Setenv("PROGRAM_KEY", secret)
+	out := hostedCommand(t, cli.ExitViolation, "run calm --save a.seed", `PROGRAM_KEY="${PROGRAM_KEY?}"`)
+	if out += string(must(os.ReadFile("a.seed"))); strings.Contains(out, secret) {
+		t.Error(out)
+	}
+	hostedCommand(t, cli.ExitViolation, "replay a.seed", "this is the same run")
+	must(0, os.Unsetenv("PROGRAM_KEY"))
+	hostedCommand(t, cli.ExitUsage, "replay a.seed", `"PROGRAM_KEY", which is not set`)
 }
 
 // The report says how many tests have run and which files are missing. Without a test, it is not a pass.

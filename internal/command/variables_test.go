@@ -1,0 +1,63 @@
+package command
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/command/subject"
+)
+
+const licensedTest = `package mine
+
+import ("os"; "testing")
+
+func TestLicensed(t *testing.T) {
+	if len(os.Getenv("LICENSE")) == 11 && os.Getenv("MODE") == "typed" {
+		t.Error("it has both")
+	}
+}
+`
+
+func TestValuesOfTheEnvironmentStayOutOfFilesAndCommands(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{"a_test.go": licensedTest})
+	const secret = "made-up-key"
+	t.Setenv("LICENSE", secret)
+	var printed string
+	for _, flags := range []string{"LICENSE --store store", "LICENSE -json", "LICENSE --format junit", "LICENSE=" + secret + " --format json"} {
+		printed += simrun(t, cli.ExitViolation, "test -count 2 --env MODE=typed --env "+flags)
+	}
+	file := must(filepath.Glob("simrun-out/*.seed"))[0]
+	printed += simrun(t, cli.ExitViolation, "replay "+file, "this is the same run")
+	printed += simrun(t, cli.ExitViolation, "replay --explicit lines.seed --env LICENSE="+secret+" "+file, "--env=LICENSE replay")
+	printed += simrun(t, cli.ExitViolation, "report store -v")
+	for _, command := range []string{"explain", "shrink", "view --out page.html", "export --record -o a.record", "export --folder report"} {
+		printed += simrun(t, cli.ExitPass, command+" "+file)
+	}
+	must(0, os.WriteFile("printed.txt", []byte(printed), 0o644))
+	must(0, filepath.WalkDir(".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() && strings.Contains(textOf(name), secret) {
+			t.Errorf("%s has the value", name)
+		}
+		return err
+	}))
+
+	must(0, os.Unsetenv("LICENSE"))
+	if out := simrun(t, cli.ExitUsage, "replay "+file, `"LICENSE"`, "not set"); strings.Count(out, "\n") != 1 {
+		t.Errorf("not one line:\n%s", out)
+	}
+	simrun(t, cli.ExitViolation, "replay --env LICENSE=another-key "+file, "reproduced")
+}
+
+// A store keeps the error of a build.
+func TestErrorsOfBuildsLackTheCredentialsOfAProxy(t *testing.T) {
+	err := &subject.BuildError{Err: errors.New("reading https://token:xxxxx@proxy.example/m/@v/list: 403")}
+	if got, want := err.Error(), "reading https://proxy.example/m/@v/list: 403"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
