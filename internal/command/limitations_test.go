@@ -87,16 +87,21 @@ func TestPrivileges(t *testing.T) {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(user), Gid: uint32(group), NoSetGroups: keepsGroups}}
 		return cmd.Run()
 	}
-	if err := errors.Join(startAs(1000, 1000, true), set(syscall.SO_PRIORITY, 6), limit(100), start(0o700), syscall.Setpriority(0, 0, 1)); err != nil {
+	if err := errors.Join(startAs(os.Getuid(), os.Getgid(), true), set(syscall.SO_PRIORITY, 6), limit(100), start(0o700), syscall.Setpriority(0, 0, 1)); err != nil {
 		t.Error(err)
 	}
 	for i, err := range []error{
 		set(syscall.SO_PRIORITY, 7), set(syscall.SO_MARK, 1), set(syscall.SO_RCVBUFFORCE, 1), set(syscall.SO_SNDBUFFORCE, 1),
 		syscall.SetsockoptInt(fd, syscall.IPPROTO_IP, syscall.IP_TRANSPARENT, 1),
-		startAs(0, 1000, true), startAs(1000, 7, true), startAs(1000, 1000, false),
-		limit(200), start(0o601), syscall.Setgroups(nil), syscall.Setpriority(0, 0, -1),
+		startAs(os.Getuid(), os.Getgid(), false),
+		limit(200), start(0o601), syscall.Setgroups(nil),
 	} {
 		if os.IsPermission(err) != (os.Getuid() != 0) {
+			t.Error(i, err)
+		}
+	}
+	for i, err := range []error{startAs(0, 1000, true), startAs(1000, 7, true), syscall.Setpriority(0, 0, -1)} {
+		if !os.IsPermission(err) {
 			t.Error(i, err)
 		}
 	}

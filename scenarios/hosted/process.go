@@ -127,7 +127,7 @@ func (p *process) OpenFile(name string, flags int) (wasi.Descriptor, wasi.Errno)
 	case "pipe": // the first time for reads, and the next time for writes
 		end := p.pipe
 		if p.pipe = nil; end == nil {
-			end, p.pipe = sockets.Pipe()
+			end, p.pipe = p.node.sockets.Pipe()
 		}
 		return stream{end}, 0
 	case "requests":

@@ -37,6 +37,7 @@ const (
 
 // Stat describes a file, as struct stat does.
 type Stat struct {
+	Volume   Volume
 	Inode    uint64
 	Mode     uint32 // one of the types ModeFile, ..., and the permissions
 	Links    uint32
@@ -44,6 +45,17 @@ type Stat struct {
 	Size     int64
 	Modified int64 // nanoseconds since 1970
 }
+
+// Volume is a file system. Two files are the same if they have one volume and one inode.
+type Volume uint8
+
+// These are the volumes of a machine.
+const (
+	Disk Volume = iota
+	Devices
+	PipesAndSockets
+	KernelFiles
+)
 
 // User is the id of a user, and that of the user's only group.
 type User uint32

@@ -25,6 +25,7 @@ const (
 // blockedCall is a call that has not returned.
 type blockedCall struct {
 	caller   int64
+	number   int64
 	thread   *thread // nil for a call from Go
 	in       *open   // what it waits for
 	until    int64   // its timeout, or never
@@ -32,6 +33,8 @@ type blockedCall struct {
 	sent     int64  // bytes, or requests of io_submit
 	received []byte // with MSG_WAITALL
 
+	restarts    bool   // SA_RESTART repeats it
+	isStopped   bool   // its next attempt ends it; see stops.go
 	onWallClock bool   // a step of that clock moves until
 	cancel      func() // ends its wait for a file lock, or nil
 }
@@ -59,7 +62,7 @@ func (p *Process) waitFor(c *call, o *open, timeout, atTimeout int64) int64 {
 		if timeout > 0 {
 			until = p.now + timeout + timerSlack
 		}
-		p.blockedCalls = append(p.blockedCalls, blockedCall{caller: c.Caller, thread: p.thread, until: until})
+		p.blockedCalls = append(p.blockedCalls, blockedCall{caller: c.Caller, number: c.Number, thread: p.thread, until: until})
 	}
 	b := p.progress(c)
 	switch {
@@ -162,6 +165,9 @@ func (p *Process) waitToTransfer(c *call, o *open, timeout int64) int64 {
 	if result == interrupted && timeout == noTimeout {
 		return restartable
 	}
+	if result == later {
+		p.progress(c).restarts = timeout == noTimeout
+	}
 	return result
 }
 
@@ -209,6 +215,9 @@ func (p *Process) writeAll(c *call, o *open, b []byte) int64 {
 	}
 	if earlier := p.progress(c); earlier != nil {
 		sent = earlier.sent
+		if earlier.isStopped {
+			return sent
+		}
 	}
 	for sent < total {
 		if sent > 0 && o.socket != nil && o.readiness()&linux.POLLERR != 0 {
@@ -242,6 +251,9 @@ func (p *Process) receiveAll(c *call, o *open, b []byte, flags int) int64 {
 	peeks, got := flags&sockets.MSG_PEEK != 0, 0
 	if earlier := p.progress(c); earlier != nil && !peeks {
 		got = copy(b, earlier.received)
+		if earlier.isStopped {
+			return int64(got)
+		}
 	}
 	for got < len(b) {
 		n := wouldBlock

@@ -106,19 +106,19 @@ func (m *member) startProgram(c *call) int64 {
 	return child.id
 }
 
-// setCredential checks SysProcAttr.Credential, and changes nothing. calls says how many of setuid, setgid and setgroups a
+// setCredential refuses a SysProcAttr.Credential that would change something. calls says how many of setuid, setgid and setgroups a
 // real child would make. ids has the user in its upper half, and the group in the lower one.
 func (m *member) setCredential(calls int64, ids uint64) linux.Errno {
 	const withGroups = 3
 	own := uint64(m.user())
-	if calls == 0 || calls < withGroups && ids == own<<32|own {
+	isRoot := m.user() == linux.Root
+	if calls == 0 || ids == own<<32|own && (isRoot || calls < withGroups) {
 		return 0
 	}
-	if m.user() != linux.Root {
-		return linux.EPERM
+	if isRoot {
+		m.config.Limited.Note(linux.RefusedCall, "setuid")
 	}
-	m.config.Limited.Note(linux.IgnoredCall, "setuid")
-	return 0
+	return linux.EPERM
 }
 
 // programAt returns nil if the path means no program, or several.
@@ -151,7 +151,7 @@ func (m *member) start(program *Program, r startRequest) (*member, error) {
 	if m.family.living() >= MostProcesses {
 		return nil, fmt.Errorf("tests can have at most %d processes at once", MostProcesses)
 	}
-	child := &member{child: &Child{Program: program.Name}, parent: m, group: r.group, orphanSignal: r.orphanSignal}
+	child := &member{child: &Child{Program: program.Name}, parent: m, group: r.group, session: m.session, orphanSignal: r.orphanSignal}
 	c := m.config
 	c.Args, c.Env, c.Dir, c.Output, c.ErrorOutput, c.Debug = r.args, r.env, r.dir, nil, nil, nil
 	if c.Seed = m.random.Uint64(); c.Scheduler != nil {

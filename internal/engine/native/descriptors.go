@@ -150,7 +150,7 @@ func (p *Process) duplicateTo(c *call, o *open) int64 {
 }
 
 func (p *Process) pipe(c *call) int64 {
-	read, write := sockets.Pipe()
+	read, write := p.config.Sockets.Pipe()
 	flags := c.int(1) & linux.O_NONBLOCK
 	return p.installPair(p.newOpen(read, linux.O_RDONLY|flags), p.newOpen(write, linux.O_WRONLY|flags), c.Args[0], c.int(1))
 }
@@ -185,7 +185,7 @@ func (p *Process) fcntl(c *call, o *open) int64 {
 		}
 		return pipeSize(o, command == setPipeSize && c.int(2) > sockets.PipeCapacity)
 	case setFlags:
-		if c.int(2)&async != 0 && p.thread != nil {
+		if c.int(2)&async != 0 {
 			return p.lackPart(c, "with O_ASYNC")
 		}
 		o.setFlags(o.flags&^settable | c.int(2)&settable)

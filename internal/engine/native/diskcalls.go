@@ -1,6 +1,9 @@
 package native
 
-import "raftsim/internal/engine/abi"
+import (
+	"raftsim/internal/engine/abi"
+	"raftsim/internal/engine/linux"
+)
 
 // A guest reports a place before the host can know the file. So with Config.AtFile, the guest reports each passage of a place
 // that calls the disk, and the host pauses the goroutine in the system call that follows. That also suits a predicted sync,
@@ -8,7 +11,7 @@ import "raftsim/internal/engine/abi"
 
 // afterPlace makes the handler of a call that has a place. file returns the path that the call is about.
 func afterPlace(file func(*Process, *call) string, serve handler) handler {
-	serve = noteWrite(serve)
+	serve = unlessKilled(file, noteWrite(serve))
 	return func(p *Process, c *call) int64 {
 		place := p.diskPlace
 		if place == nil {
@@ -16,6 +19,21 @@ func afterPlace(file func(*Process, *call) string, serve handler) handler {
 		}
 		p.diskPlace = nil
 		return p.serveAt(place, file(p, c), c, serve)
+	}
+}
+
+// unlessKilled lets Config.KillsCaller end a child before a call of the disk. A child predicts no such call, so its shared memory
+// has nothing from after the call.
+func unlessKilled(file func(*Process, *call) string, serve handler) handler {
+	return func(p *Process, c *call) int64 {
+		if p.config.KillsCaller == nil || !p.IsChild() || c.Predicted != 0 {
+			return serve(p, c)
+		}
+		onlyOpens := c.Number == sysOpenat && c.int(2)&(linux.O_CREAT|linux.O_TRUNC) == 0
+		if path := file(p, c); path != "" && !onlyOpens && p.config.KillsCaller(p, nameOf(c.Number), path) {
+			return p.end(Exit{Signal: SIGKILL})
+		}
+		return serve(p, c)
 	}
 }
 
@@ -32,6 +50,7 @@ func (p *Process) serveAt(place *Place, path string, c *call, serve handler) int
 // atWrite makes the handler of a write. A guest reports no place for it, because most writes go to sockets. So the host reads the
 // callers from the stack.
 func atWrite(serve handler) handler {
+	serve = unlessKilled(openedPath, serve)
 	return func(p *Process, c *call) int64 {
 		return p.serveOnStack(c, p.open(c.int(0)), true, serve)
 	}

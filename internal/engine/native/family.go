@@ -30,6 +30,7 @@ type member struct {
 	child        *Child  // nil for the first process
 	parent       *member // nil for the first process, and for an orphan
 	id, group    int64
+	session      int64
 	orphanSignal Signal
 	stopped      bool  // by SIGSTOP
 	gone         bool  // it has ended, and its descriptors are closed
@@ -37,9 +38,7 @@ type member struct {
 	waits        open  // callers of wait4 are blocked in it
 
 	// These are for binaries.
-	session     int64
 	born        int64  // on its clock
-	umask       uint32 // while another one has the processor
 	change      change // that its parent has not waited for
 	pausedUntil int64  // on the clock of the machine
 	vfork       *vfork // that waits for it
@@ -52,7 +51,7 @@ const firstPID = 100
 func (f *family) add(m *member, w *Worker, b *Binary, c Config) (err error) {
 	f.lastPID = max(f.lastPID+1, firstPID)
 	m.family, m.id, c.member = f, f.lastPID, m
-	m.group = cmp.Or(m.group, m.id)
+	m.group, m.session = cmp.Or(m.group, m.id), cmp.Or(m.session, m.id)
 	if m.Process, err = w.Start(b, c); err != nil {
 		return err
 	}
@@ -104,11 +103,13 @@ func (m *member) turn() bool {
 // act tells the disk and the sockets which process makes the next calls.
 func (m *member) act() {
 	m.config.Files.ActFor(m.id)
+	m.config.Files.Umask(m.umask)
 	m.useSockets()
 }
 
 // leave tells the parent and the children of a process that it has ended.
 func (m *member) leave() {
+	stopped := m.family.stoppedGroups()
 	m.gone = true
 	for _, child := range m.family.members {
 		if child.parent != m {
@@ -120,6 +121,7 @@ func (m *member) leave() {
 			child.tellParent(child.change)
 		}
 	}
+	m.family.hangUpOrphans(stopped)
 	if !m.isGoProgram() {
 		m.tellParent(m.ending())
 	} else if m.parent != nil {
@@ -128,7 +130,7 @@ func (m *member) leave() {
 	}
 	first := m.family.members[0]
 	m.family.members = slices.DeleteFunc(m.family.members, func(o *member) bool {
-		isAwaited := o.parent != nil && !o.parent.ignored.has(sigChild)
+		isAwaited := o.parent != nil && o.parent.keepsZombies()
 		return o.gone && o != first && !isAwaited
 	})
 }
@@ -172,6 +174,7 @@ func (m *member) receive(s Signal) {
 		m.end(Exit{Signal: s}) // its next turn closes its descriptors
 	case sigStop:
 		m.stopped = true
+		m.InterruptCalls()
 	case sigContinue:
 		m.stopped = false
 		m.Signal(s)

@@ -55,10 +55,11 @@ const exclusive = linux.O_CREAT | linux.O_EXCL
 
 func (p *Process) openAt(c *call, at place) int64 {
 	flags := c.int(2)
-	if flags&linux.O_NOFOLLOW == 0 {
+	follows := flags&linux.O_NOFOLLOW == 0 && flags&exclusive != exclusive
+	if follows {
 		at = p.followMounted(at)
 	}
-	at, errno := p.resolve(at, flags&linux.O_NOFOLLOW == 0 && flags&exclusive != exclusive)
+	at, errno := p.resolve(at, follows)
 	if errno != 0 {
 		return failure(errno)
 	}
@@ -132,13 +133,9 @@ func (p *Process) statAt(c *call) int64 {
 }
 
 func (p *Process) putStat(at int64, s linux.Stat) int64 {
-	disk := int64(1)
-	if kind := s.Mode & linux.ModeType; kind == linux.ModeDevice || kind == linux.ModePipe {
-		disk = 2
-	}
 	sec, nsec := s.Modified/1e9, s.Modified%1e9
 	third, fourth, fifth := arch.modeAndOwner(s)
-	words := [...]int64{disk, int64(s.Inode), third, fourth, fifth, 0, s.Size, files.BlockSize,
+	words := [...]int64{1 + int64(s.Volume), int64(s.Inode), third, fourth, fifth, 0, s.Size, files.BlockSize,
 		(s.Size + files.BlockSize - 1) / files.BlockSize * (files.BlockSize / 512), sec, nsec, sec, nsec, sec, nsec, 0, 0, 0}
 	return p.putWords(at, words[:arch.statWords]...)
 }
@@ -317,6 +314,10 @@ func (p *Process) addWatch(c *call, n *files.Notifier) int64 {
 	at, errno := p.place(atWorkingDirectory, c.in[0])
 	if errno != 0 {
 		return failure(errno)
+	}
+	const allEvents, opensAndReads = 0xfff, 0x31 // IN_ACCESS, IN_CLOSE_NOWRITE, IN_OPEN
+	if events := c.Args[2] & allEvents; events != 0 && events&^opensAndReads == 0 {
+		return failure(linux.EOPNOTSUPP)
 	}
 	if end, _ := p.resolve(at, true); p.inImage(end.path) != nil {
 		return math.MaxInt32 // a watch without events, because the file never changes

@@ -40,7 +40,7 @@ func TestChildren(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	binary := mustBuild(t, build.Source{Binary: program, Include: []string{"sh"}})
-	for part := range strings.FieldsSeq("forks waits groups execs descriptors heirs memory proc rights") {
+	for part := range strings.FieldsSeq("forks waits groups execs descriptors heirs memory proc rights stops orphans futexes others identities") {
 		t.Run(part+" as on Linux", func(t *testing.T) {
 			want, exit := onRealKernel(t, program, part)
 			var digests []string
@@ -57,9 +57,29 @@ func TestChildren(t *testing.T) {
 		})
 	}
 	t.Run("only the simulated machine", func(t *testing.T) {
-		for part, want := range map[string]string{"real": "No such file", "namespaces": "not permitted", "capabilities": "20080522 a80425fb"} {
+		for part, want := range map[string]string{"real": "No such file", "namespaces": "not permitted", "capabilities": "20080522 a804253a"} {
 			if got := startPart(t, binary, 1, part).finish(Exit{}); !strings.Contains(got, want) {
 				t.Errorf("%s: %s", part, got)
+			}
+		}
+	})
+	t.Run("a call without its effect fails", func(t *testing.T) {
+		if got := startPart(t, binary, 1, "refusals").finish(Exit{}); !strings.Contains(got, "= -7 ") {
+			t.Error(got)
+		}
+	})
+	t.Run("a kill marks a robust mutex, and a power loss does not", func(t *testing.T) {
+		for lostPower, want := range map[bool]string{false: "Success\nOwner died\n", true: "Success\nDevice or resource busy\n"} {
+			w := newWorld(t, 1)
+			w.binary, w.n1.config.LostPower = binary, func() bool { return lostPower }
+			for range 2 {
+				w.n1.start("robust")
+				w.pass(time.Second)
+				w.n1.process.Kill()
+				w.n1.config.Files.ProcessEnded()
+			}
+			if got := w.n1.output.String(); got != want {
+				t.Errorf("with a power loss %v: %q", lostPower, got)
 			}
 		}
 	})

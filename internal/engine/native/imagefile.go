@@ -4,6 +4,7 @@ import (
 	"io"
 	"path"
 	"runtime"
+	"slices"
 	"sync"
 
 	"raftsim/internal/engine/image"
@@ -14,8 +15,9 @@ import (
 // imageFile is an open file or folder of an image.
 type imageFile struct {
 	*image.Node
-	p  *Process // the first one of its machine
-	at int64
+	p    *Process // the first one of its machine
+	at   int64
+	held int // the operation of its last flock
 }
 
 // openInImage is open(2) for a node.
@@ -136,7 +138,9 @@ func (f *imageFile) serve(c *call) int64 {
 	switch nameOf(c.Number) {
 	case "fchdir":
 		return f.p.Acting().changeDirectory(c, place{f.p.Acting().directory, f.Path})
-	case "flock", "fsync", "fdatasync":
+	case "flock":
+		return f.flock(c)
+	case "fsync", "fdatasync":
 		return 0
 	case "fchmod":
 		return failure(linux.EROFS)
@@ -144,6 +148,30 @@ func (f *imageFile) serve(c *call) int64 {
 		return failure(linux.EBADF)
 	}
 	return failure(linux.EINVAL)
+}
+
+// flock is flock(2), but no call can wait for the lock.
+func (f *imageFile) flock(c *call) int64 {
+	const shared, sole, noWait, unlock = 1, 2, 4, 8
+	wanted := c.int(1) &^ (noWait | unlock)
+	conflicts := func(d descriptor) bool {
+		if d.open == nil {
+			return false
+		}
+		other, ok := d.open.Description.(*imageFile)
+		return ok && other != f && other.Node == f.Node && min(wanted, other.held) >= shared && max(wanted, other.held) == sole
+	}
+	for p := range f.p.All {
+		switch {
+		case !slices.ContainsFunc(p.descriptors, conflicts):
+		case c.int(1)&noWait != 0:
+			return wouldBlock
+		default:
+			return p.Acting().lackPart(c, "that waits for a file of the key include")
+		}
+	}
+	f.held = wanted
+	return 0
 }
 
 // ReadDir is that of files.File.

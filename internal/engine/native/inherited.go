@@ -2,7 +2,7 @@ package native
 
 import "slices"
 
-// holders are the processes that share a description. Each has an open of its own. In Go tests, that has its own flags.
+// holders are the processes that share a description. Each has an open of its own.
 type holders struct{ all []holder }
 
 type holder struct {
@@ -22,7 +22,7 @@ func (p *Process) inherit(parent *Process, descriptors []*open) {
 			p.install(p.share(parent, theirs), fd, 0)
 		}
 	}
-	p.limits = parent.limits
+	p.limits, p.scheduling = parent.limits, parent.scheduling
 }
 
 // share returns an open for a description of another process.

@@ -15,9 +15,11 @@ func (p *Process) ioctl(c *call, o *open) int64 {
 	const groupOfSockets = 0x89
 	switch request := c.int(1); {
 	case request == nonblocking:
-		if o.flags &^= linux.O_NONBLOCK; le.Uint32(p.fetch(c.Args[2], 4)) != 0 {
-			o.flags |= linux.O_NONBLOCK
+		flags := o.flags &^ linux.O_NONBLOCK
+		if le.Uint32(p.fetch(c.Args[2], 4)) != 0 {
+			flags |= linux.O_NONBLOCK
 		}
+		o.setFlags(flags)
 	case !p.revised() && request == unread && o.socket != nil:
 		received, _ := o.socket.Peek()
 		p.putInt(c.Args[2], len(received))

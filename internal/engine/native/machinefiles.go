@@ -2,11 +2,13 @@ package native
 
 import (
 	"fmt"
+	"hash/crc32"
 	"io/fs"
 	"path"
 	"slices"
 	"strings"
 
+	"raftsim/internal/engine/image"
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/linux/system"
@@ -14,13 +16,18 @@ import (
 
 // text is an open file that is not on the disk.
 type text struct {
+	path    string
 	content string
 	at      int
 }
 
 func (*text) Write([]byte) (int, linux.Errno) { return 0, linux.EACCES }
-func (*text) Stat() linux.Stat                { return linux.Stat{Mode: linux.ModeFile | 0o444, Links: 1} }
 func (*text) Close()                          {}
+
+func (t *text) Stat() linux.Stat {
+	inode := uint64(crc32.ChecksumIEEE([]byte(path.Clean(t.path))))
+	return linux.Stat{Volume: linux.KernelFiles, Inode: inode, Mode: linux.ModeFile | 0o444, Links: 1}
+}
 
 func (t *text) Read(b []byte) (int, linux.Errno) {
 	n := copy(b, t.content[t.at:])
@@ -31,12 +38,16 @@ func (t *text) Read(b []byte) (int, linux.Errno) {
 // listing is an open folder that is not on the disk.
 type listing struct {
 	text
-	path    string
 	entries []fs.DirEntry
 }
 
 func (*listing) Read([]byte) (int, linux.Errno) { return 0, linux.EISDIR }
-func (*listing) Stat() linux.Stat               { return linux.Stat{Mode: linux.ModeDirectory | 0o555, Links: 2} }
+
+func (l *listing) Stat() linux.Stat {
+	s := l.text.Stat()
+	s.Mode, s.Links = linux.ModeDirectory|0o555, 2
+	return s
+}
 
 // ReadDir is that of files.File.
 func (l *listing) ReadDir(take func(files.Entry) bool) linux.Errno {
@@ -50,10 +61,11 @@ func (l *listing) ReadDir(take func(files.Entry) bool) linux.Errno {
 	return 0
 }
 
+const zones = "/usr/share/zoneinfo"
+
 // mounted returns the tree that has an absolute path, and the name in that tree. It returns nil for a path of the
 // disk. A file of the disk hides that of a tree, so a user can replace each.
 func (p *Process) mounted(name string) (tree fs.FS, inner string) {
-	const zones = "/usr/share/zoneinfo"
 	name = path.Clean(name)
 	if !within(name, "/proc") && !within(name, "/sys") && !within(name, zones) {
 		return nil, ""
@@ -150,10 +162,10 @@ func (p *Process) openMounted(name string) linux.Description {
 		return nil
 	}
 	if content, err := fs.ReadFile(tree, inner); err == nil {
-		return &text{content: string(content)}
+		return &text{path: name, content: string(content)}
 	}
 	if entries, err := fs.ReadDir(tree, inner); err == nil {
-		return &listing{path: name, entries: entries}
+		return &listing{text: text{path: name}, entries: entries}
 	}
 	return nil
 }
@@ -166,8 +178,15 @@ func (p *Process) mountedLink(name string) (target string) {
 	return target
 }
 
-// followMounted follows a link that leads out of its tree, as /proc/self/cwd and /proc/self/exe do.
+// followMounted follows the links of the disk that lead to a device or into a tree. It then follows a link that leads out of its tree,
+// as /proc/self/cwd and /proc/self/exe do.
 func (p *Process) followMounted(at place) place {
+	if _, errno := p.config.Files.Stat(at.dir, at.path, true); errno == linux.ENOENT && at.path != "" {
+		end, _ := image.Resolve(p.wholePath(at), true, p.lookOnDisk)
+		if withinAny(path.Clean(end), "/dev", "/proc", "/sys", zones) && !within(end, "/dev/shm") {
+			at.path = path.Clean(end)
+		}
+	}
 	if target := p.mountedLink(at.path); path.IsAbs(target) {
 		at.path = target
 	}

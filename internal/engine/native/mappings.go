@@ -113,6 +113,7 @@ type mapping struct {
 // mapFile is mmap(2) for a file. The guest has chosen the address. The result is the offset in the real file.
 func (p *Process) mapFile(c *call) int64 {
 	const shared, write, fixed, low, noReplace = 1, 2, 0x10, 0x40, 0x100000
+	const validate, synchronous = 3, 0x80000
 	o := p.open(c.int(4))
 	m := &mapping{at: c.Args[0], size: c.Args[1], offset: c.Args[5], writable: c.Args[2]&write != 0 && c.Args[3]&shared != 0}
 	m.shared = c.Args[3]&shared != 0
@@ -122,6 +123,8 @@ func (p *Process) mapFile(c *call) int64 {
 		return failure(linux.ENOMEM)
 	case c.Args[3]&(low|fixed) == low && arch == &amd64 && p.revised():
 		return p.lackPart(c, "with MAP_32BIT")
+	case c.Args[3]&(validate|synchronous) == validate|synchronous: // only persistent memory has it
+		return failure(linux.EOPNOTSUPP)
 	case c.Args[4] > abi.SimFirstSegment && !p.isGoProgram():
 		return p.config.member.attach(c)
 	case o == nil:
@@ -130,6 +133,9 @@ func (p *Process) mapFile(c *call) int64 {
 		if f, ok := o.Description.(*imageFile); ok {
 			p.noteCode(c, f.Node)
 			return f.mapAt(m)
+		}
+		if o.Stat().Mode&linux.ModeType == linux.ModeDevice {
+			return p.refuse(c, linux.ENODEV)
 		}
 		return failure(linux.ENODEV)
 	case m.offset < 0 || m.offset%4096 != 0:

@@ -20,7 +20,38 @@ func inBinary(serve func(*member, *call) int64, inGo handler) handler {
 	}
 }
 
-func ownID(p *Process, _ *call) int64 { return p.pid() }
+// inFamily makes the handler of a call about groups. A server in Go is alone, and leads its group and its session.
+func inFamily(serve func(*member, *call) int64) handler {
+	return func(p *Process, c *call) int64 {
+		m := p.config.member
+		if m == nil {
+			m = &member{Process: p, id: p.pid(), group: p.pid(), session: p.pid()}
+			m.family = &family{members: []*member{m}}
+		}
+		return serve(m, c)
+	}
+}
+
+// processWithID returns the process that a call names by its id, by that of an own thread, or with 0. It returns nil if there is none.
+func (p *Process) processWithID(id int) *Process {
+	if id == 0 || int64(id) == p.pid() || p.threadWithID(int64(id)) != nil {
+		return p
+	}
+	if m := p.config.member; m != nil && m.withID(id) != nil {
+		return m.withID(id).Process
+	}
+	return nil
+}
+
+// onProcess makes the handler of a call that names a process in one of its arguments.
+func onProcess(argument int, serve func(p *Process, c *call, target *Process) int64) handler {
+	return func(p *Process, c *call) int64 {
+		if target := p.processWithID(c.int(argument)); target != nil {
+			return serve(p, c, target)
+		}
+		return failure(linux.ESRCH)
+	}
+}
 
 // withID returns nil if the machine has no such process. 0 means m.
 func (m *member) withID(id int) *member {
@@ -61,7 +92,42 @@ func (m *member) tellParent(c change) {
 	m.change = c
 	if parent := m.parent; parent != nil {
 		parent.retry(&parent.waits)
-		parent.raise(m.asSignal(c))
+		if m.gone || parent.childFlags&noStopSignals == 0 {
+			parent.raise(m.asSignal(c))
+		}
+	}
+}
+
+// These are SA_NOCLDSTOP and SA_NOCLDWAIT.
+const noStopSignals, noZombies = 1, 2
+
+func (m *member) keepsZombies() bool { return !m.ignored.has(sigChild) && m.childFlags&noZombies == 0 }
+
+func (f *family) hasStopped(group int64) bool {
+	return slices.ContainsFunc(f.members, func(m *member) bool { return m.group == group && m.stopped && !m.gone })
+}
+
+// stoppedGroups returns the groups that have a stopped process, and a parent in another group of their session.
+func (f *family) stoppedGroups() (groups []int64) {
+	for _, m := range f.members {
+		hasParent := !m.gone && m.parent != nil && m.parent.group != m.group && m.parent.session == m.session
+		if hasParent && f.hasStopped(m.group) {
+			groups = append(groups, m.group)
+		}
+	}
+	return groups
+}
+
+// hangUpOrphans takes an earlier result of stoppedGroups. A group that has lost its last such parent gets SIGHUP and SIGCONT.
+func (f *family) hangUpOrphans(before []int64) {
+	const hangUp Signal = 1
+	after := f.stoppedGroups()
+	orphans := slices.DeleteFunc(before, func(group int64) bool { return slices.Contains(after, group) || !f.hasStopped(group) })
+	for _, m := range f.members {
+		if slices.Contains(orphans, m.group) {
+			m.deliver(pendingSignal{signal: hangUp, code: sentByKernel})
+			m.deliver(pendingSignal{signal: sigContinue, code: sentByKernel})
+		}
 	}
 }
 
@@ -143,17 +209,18 @@ func (p *Process) deliver(s pendingSignal) {
 
 func (m *member) stop(s Signal) {
 	m.stopped, m.yields = true, true
+	m.InterruptCalls()
 	m.tellParent(change{code: childStopped, value: int(s)})
 }
 
 // idOf makes getpgid(2) or getsid(2).
 func idOf(field func(*member) int64) handler {
-	return inBinary(func(m *member, c *call) int64 {
+	return inFamily(func(m *member, c *call) int64 {
 		if other := m.withID(c.int(0)); other != nil {
 			return field(other)
 		}
 		return failure(linux.ESRCH)
-	}, ownID)
+	})
 }
 
 // setGroup is setpgid(2). The first process leads its session, and may still ask for that.
@@ -173,7 +240,7 @@ func (m *member) setGroup(c *call) int64 {
 
 // beginSession is setsid(2).
 func (m *member) beginSession(*call) int64 {
-	if m.group == m.id && m.Process != m.first() {
+	if m.group == m.id && m != m.family.members[0] {
 		return failure(linux.EPERM)
 	}
 	m.group, m.session = m.id, m.id
@@ -209,8 +276,8 @@ func (p *Process) closeRange(c *call) int64 {
 	return 0
 }
 
-// ofContainer is the set of capabilities that root has.
-const ofContainer = 0xa80425fb
+// ofContainer is the set of capabilities that root has: those of a container without CAP_CHOWN, CAP_SETGID and CAP_SETUID.
+const ofContainer = 0xa804253a
 
 // askAboutCapability serves the options of prctl(2) with which libcap reads capabilities.
 func (p *Process) askAboutCapability(c *call) (result int64, isAbout bool) {

@@ -77,6 +77,13 @@ func isLaterCall(c *call) bool {
 	return nameOf(c.Number) == "capget" || nameOf(c.Number) == "close_range"
 }
 
+// refuse lets a call fail because the simulator lacks its effect.
+func (p *Process) refuse(c *call, errno linux.Errno) int64 {
+	p.config.Limited.Note(linux.RefusedCall, nameOf(c.Number))
+	p.addRefusal(nameOf(c.Number))
+	return failure(errno)
+}
+
 func (p *Process) addRefusal(name string) {
 	if p.config.Refused != nil {
 		p.config.Refused(name)

@@ -6,11 +6,11 @@ import (
 )
 
 // limit is prlimit(2). It sets the limit at the address wanted, and writes the former one to the address old. Each may be 0.
-func (p *Process) limit(resource int, wanted, old int64) int64 {
+func (p *Process) limit(c *call, target *Process, resource int, wanted, old int64) int64 {
 	if resource < 0 || resource >= len(p.limits) {
 		return failure(linux.EINVAL)
 	}
-	former := p.limits[resource]
+	former := target.limits[resource]
 	isByLoader := !p.isGoProgram() && p.thread == nil // as each Go program, it raises the limit of open files
 	if wanted != 0 && !isByLoader {
 		const size = 16
@@ -21,13 +21,21 @@ func (p *Process) limit(resource int, wanted, old int64) int64 {
 			return failure(linux.EINVAL)
 		case resource == system.OpenFiles && l.Hard > system.MostOpenFiles, l.Hard > former.Hard && p.user() != linux.Root:
 			return failure(linux.EPERM)
+		case l.Soft < former.Soft && p.cannotEnforce(resource):
+			return p.refuse(c, linux.EPERM)
 		}
 		if resource != system.OpenFiles && l.Soft < former.Soft {
 			p.config.Limited.Note(linux.IgnoredCall, "setrlimit")
 		}
-		p.limits[resource] = l
+		target.limits[resource] = l
 	}
 	return p.putWords(old, int64(former.Soft), int64(former.Hard))
+}
+
+// cannotEnforce reports whether a lower limit makes calls fail on Linux, but not here.
+func (p *Process) cannotEnforce(resource int) bool {
+	const fileSize, data, processes, addresses = 1, 2, 6, 9
+	return resource == fileSize || resource == data || resource == addresses || resource == processes && p.user() != linux.Root
 }
 
 // maxDescriptors returns the lowest number that a new descriptor cannot have.

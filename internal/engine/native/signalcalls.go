@@ -26,7 +26,7 @@ func (p *Process) lackPart(c *call, part string) int64 {
 	return p.lack(SystemCall, nameOf(c.Number)+" "+part)
 }
 
-// setAction is rt_sigaction(2). The guest has checked the signal, and passes only the handler.
+// setAction is rt_sigaction(2). The guest has checked the signal, and passes the handler and the flags.
 func (p *Process) setAction(c *call) int64 {
 	const ignore = 1
 	s := Signal(c.int(0))
@@ -36,6 +36,9 @@ func (p *Process) setAction(c *call) int64 {
 		p.ignored |= setOf(s)
 	} else if action != 0 {
 		p.handled |= setOf(s)
+	}
+	if s == sigChild {
+		p.childFlags = c.Args[2]
 	}
 	p.dropSignals(func(other pendingSignal) bool { return other.signal == s && p.ignores(s) })
 	return 0

@@ -38,6 +38,7 @@ type signalState struct {
 	threads          []*thread // the oldest first
 	thread           *thread   // which makes the current call; nil for a call from Go
 	handled, ignored signalSet
+	childFlags       int64           // of the action for SIGCHLD
 	pending          []pendingSignal // the lowest signal first, and of those the oldest
 	signalFiles      []*signalFile
 	settings         map[int]int64 // of prctl

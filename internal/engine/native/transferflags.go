@@ -25,7 +25,7 @@ func (o *open) flagsWith(transferFlags int) int {
 
 func (o *open) setFlags(flags int) {
 	o.flags = flags
-	if h := o.holders; h != nil && !h.all[0].process.isGoProgram() {
+	if h := o.holders; h != nil {
 		for _, one := range h.all {
 			one.open.flags = flags
 		}

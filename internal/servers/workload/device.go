@@ -81,7 +81,9 @@ func (d *device) Read(p []byte) (int, linux.Errno) {
 }
 
 // Stat implements linux.Description.
-func (d *device) Stat() linux.Stat { return linux.Stat{Mode: linux.ModeDevice | 0o666, Links: 1} }
+func (d *device) Stat() linux.Stat {
+	return linux.Stat{Volume: linux.Devices, Mode: linux.ModeDevice | 0o666, Links: 1}
+}
 
 // Close implements linux.Description. An operation under way keeps its unknown outcome. The next process of
 // the machine goes on where this one has ended.

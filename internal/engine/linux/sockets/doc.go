@@ -25,7 +25,7 @@
 //
 // These things differ from Linux:
 //
-//   - There is no congestion control and no Nagle's algorithm. Receive buffers do not grow. All buffers count only data.
+//   - There is no congestion control and no Nagle's algorithm. Receive buffers do not grow. The buffers of TCP count only data.
 //   - Close never waits, whatever SO_LINGER says.
 //   - With SO_REUSEPORT, the oldest socket gets all connections or datagrams.
 //   - Two sockets that dial each other are both refused.

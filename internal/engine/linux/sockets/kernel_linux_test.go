@@ -70,8 +70,8 @@ func (s simulated) pair(kind int) (object, object) {
 	return simulatedSocket{a}, simulatedSocket{b}
 }
 
-func (simulated) pipe() (object, object) {
-	r, w := Pipe()
+func (s simulated) pipe() (object, object) {
+	r, w := s.Pipe()
 	return simulatedPipe{Pollable: r}, simulatedPipe{Pollable: w}
 }
 

@@ -45,7 +45,7 @@ func fill(w *world, d linux.Description) (total int) {
 
 func TestAReadWakesTheWriterOfAFullBuffer(t *testing.T) {
 	w := calm(t)
-	r, pipe := Pipe()
+	r, pipe := w.n1.Pipe()
 	a, b, _ := w.n1.Pair(AF_UNIX, SOCK_STREAM, 0)
 	sender, receiver, _ := w.n1.Pair(AF_UNIX, SOCK_DGRAM, 0)
 	l := w.listen(w.n1, "127.0.0.1:80", 1)
@@ -62,7 +62,9 @@ func TestAReadWakesTheWriterOfAFullBuffer(t *testing.T) {
 		woken := false
 		c.writer.Watch(func() { woken = true })
 		_, before := c.writer.Ready()
-		c.reader.Read(make([]byte, 1<<20))
+		for range 3 { // TCP needs a third of its buffer
+			c.reader.Read(make([]byte, 1<<20))
+		}
 		if _, after := c.writer.Ready(); before || !after || !woken {
 			t.Errorf("%s: ready before the read: %v, after it: %v, woken: %v", c.name, before, after, woken)
 		}
@@ -71,7 +73,7 @@ func TestAReadWakesTheWriterOfAFullBuffer(t *testing.T) {
 
 func TestAPipeDoesNotSplitASmallWrite(t *testing.T) {
 	w := calm(t)
-	_, pipe := Pipe()
+	_, pipe := w.n1.Pipe()
 	pipe.Write(make([]byte, PipeCapacity-2))
 	w.write(pipe, "abc", linux.EAGAIN)
 	w.write(pipe, "ab", 0)
@@ -162,5 +164,33 @@ func TestDrawnPortsDifferAndFollowTheSeed(t *testing.T) {
 	slices.Sort(ports)
 	if ports[0] < firstEphemeral || slices.Max(ports) > lastEphemeral || len(slices.Compact(ports)) != len(ports) {
 		t.Errorf("ports repeat, or are not ephemeral: %v", ports)
+	}
+}
+
+func TestAWritableSocketTakesASmallWrite(t *testing.T) {
+	w := calm(t)
+	pair, _, _ := w.n1.Pair(AF_UNIX, SOCK_STREAM, 0)
+	w.listen(w.n1, "127.0.0.1:80", 1)
+	for _, k := range []*Socket{pair, w.dial(w.n1, "127.0.0.1:80")} {
+		for k.Events()&linux.POLLOUT != 0 {
+			k.Write(make([]byte, 1000))
+		}
+		if n, err := k.Write(make([]byte, 1000)); n != 1000 {
+			t.Errorf("POLLOUT ends only when a write takes %d bytes: %v", n, err)
+		}
+	}
+}
+
+func TestShortWritesFillAUnixSocketAsOnLinux(t *testing.T) {
+	a, b, _ := calm(t).n1.Pair(AF_UNIX, SOCK_STREAM, 0)
+	for range 2 {
+		writes := 0
+		for n, _ := a.Write(make([]byte, 100)); n == 100; n, _ = a.Write(make([]byte, 100)) {
+			writes++
+		}
+		if writes != 278 {
+			t.Errorf("it takes %d writes", writes)
+		}
+		b.Read(make([]byte, 1<<20))
 	}
 }

@@ -94,7 +94,7 @@ func (u *unix) receiveMessage(p []byte, peek bool) (n int, from Address, cut boo
 }
 
 func (u *unix) dropUnread() {
-	u.received, u.messages = queue{}, nil
+	u.received, u.messages, u.small = queue{}, nil, nil
 	u.dropEnclosures()
 	u.unblock()
 }

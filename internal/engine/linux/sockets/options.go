@@ -52,7 +52,6 @@ const (
 	optionFreeBind
 	optionTransparent
 	optionBusyPoll
-	optionZeroCopy
 	optionFastOpenConnect
 	optionThinTimeouts
 	optionWindowClamp
@@ -141,7 +140,6 @@ var rules = [...]rule{
 	{level: levelIP, name: 15, option: optionFreeBind, flag: true, ignored: "IP_FREEBIND"},
 	{level: levelIP, name: 19, option: optionTransparent, flag: true, ignored: "IP_TRANSPARENT", privileged: "IP_TRANSPARENT"},
 	{level: levelSocket, name: 46, option: optionBusyPoll, highest: math.MaxInt32},
-	{level: levelSocket, name: 60, option: optionZeroCopy, flag: true, ignored: "SO_ZEROCOPY"},
 	{level: levelTCP, name: 8, option: optionLingerAfterClose, lowest: math.MinInt32, highest: math.MaxInt32, ignored: "TCP_LINGER2"},
 	{level: levelTCP, name: 10, option: optionWindowClamp, highest: math.MaxInt32, ignored: "TCP_WINDOW_CLAMP"},
 	{level: levelTCP, name: 16, option: optionThinTimeouts, flag: true},

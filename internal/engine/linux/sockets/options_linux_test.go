@@ -33,7 +33,6 @@ func TestTuningOptionsAgreeWithLinux(t *testing.T) {
 		{levelIP, sys.IP_FREEBIND, []int32{0, 1, 2}},
 		{levelIP, sys.IP_TRANSPARENT, []int32{0, 1}},
 		{levelSocket, sys.SO_BUSY_POLL, []int32{0, 50}},
-		{levelSocket, sys.SO_ZEROCOPY, []int32{0, 1}},
 		{levelTCP, sys.TCP_LINGER2, []int32{-1, 30}},
 		{levelTCP, sys.TCP_WINDOW_CLAMP, []int32{0, 65535}},
 		{levelTCP, sys.TCP_THIN_LINEAR_TIMEOUTS, []int32{0, 1}},

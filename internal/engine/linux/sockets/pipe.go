@@ -11,6 +11,7 @@ const (
 // pipeEnd is one end of a pipe.
 type pipeEnd struct {
 	watcher
+	inode   uint64
 	content *queue
 	other   *pipeEnd
 	writes  bool
@@ -18,9 +19,10 @@ type pipeEnd struct {
 }
 
 // Pipe is pipe(2).
-func Pipe() (read, write linux.Pollable) {
-	r := &pipeEnd{content: new(queue)}
-	r.other = &pipeEnd{content: r.content, other: r, writes: true}
+func (s *Stack) Pipe() (read, write linux.Pollable) {
+	s.inodes++
+	r := &pipeEnd{inode: s.inodes, content: new(queue)}
+	r.other = &pipeEnd{inode: r.inode, content: r.content, other: r, writes: true}
 	return r, r.other
 }
 
@@ -80,7 +82,9 @@ func (e *pipeEnd) Events() uint32 {
 func (e *pipeEnd) Unread() int { return e.content.size() }
 
 // Stat implements linux.Description.
-func (e *pipeEnd) Stat() linux.Stat { return linux.Stat{Mode: linux.ModePipe | 0o600, Links: 1} }
+func (e *pipeEnd) Stat() linux.Stat {
+	return linux.Stat{Volume: linux.PipesAndSockets, Inode: e.inode, Mode: linux.ModePipe | 0o600, Links: 1}
+}
 
 // Close implements linux.Description.
 func (e *pipeEnd) Close() {

@@ -239,7 +239,7 @@ func (k *Socket) Unsent() int {
 
 // Stat implements linux.Description.
 func (k *Socket) Stat() linux.Stat {
-	return linux.Stat{Inode: k.inode, Mode: linux.ModeSocket | 0o777, Links: 1}
+	return linux.Stat{Volume: linux.PipesAndSockets, Inode: k.inode, Mode: linux.ModeSocket | 0o777, Links: 1}
 }
 
 // Close implements linux.Description.

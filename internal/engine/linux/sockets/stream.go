@@ -38,6 +38,9 @@ type receiver struct {
 // room returns how many bytes the program may write.
 func (t *tcp) room() int { return max(0, t.number(optionSendBuffer)-t.unconfirmed.size()) }
 
+// isWritable is POLLOUT. As on Linux, a third of the buffer must be free, so a small write after a poll does not wait.
+func (t *tcp) isWritable() bool { return t.room() >= t.unconfirmed.size()/2 }
+
 func (t *tcp) endConfirmed() bool { return t.endSent && t.confirmed == t.next }
 
 // underWay reports whether something was sent and is not confirmed.
@@ -123,8 +126,8 @@ func (t *tcp) resend() {
 func (t *tcp) confirm(p *packet) {
 	t.limit = max(t.limit, p.confirmed+uint64(p.window))
 	if p.confirmed > t.confirmed {
-		full := t.room() == 0
-		if full {
+		wasWritable := t.isWritable()
+		if t.room() == 0 {
 			t.growSendBuffer()
 		}
 		t.unconfirmed.drop(min(int(p.confirmed-t.confirmed), t.unconfirmed.size()))
@@ -136,7 +139,7 @@ func (t *tcp) confirm(p *packet) {
 		if t.underWay() {
 			t.startTimer(t.timeout())
 		}
-		if full && t.room() > 0 {
+		if !wasWritable && t.isWritable() {
 			t.notify()
 		}
 	}

@@ -219,7 +219,7 @@ func (t *tcp) ready() (read, write bool) {
 	case t.state == stateClosed, t.shutRead && t.shutWrite: // POLLHUP
 		return true, true
 	}
-	return t.received.size() > 0 || t.shutRead, t.state == stateOpen && (t.shutWrite || t.room() > 0)
+	return t.received.size() > 0 || t.shutRead, t.state == stateOpen && (t.shutWrite || t.isWritable())
 }
 
 func (t *tcp) addresses() (local, peer Address, connected bool) {

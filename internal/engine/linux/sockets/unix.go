@@ -50,6 +50,7 @@ type unix struct {
 
 	enclosed []enclosed // the oldest first
 	taken    int        // how many bytes it has read
+	small    []int      // for each write below smallestWrite that is not read in full, the value of taken after it
 
 	// These are for the types that keep the bounds of messages.
 	messages []message // their bytes are in received
@@ -184,12 +185,24 @@ func (u *unix) shutdown(read, write bool) linux.Errno {
 	return 0
 }
 
+// A write to a stream below smallestWrite bytes takes that much of the buffer besides its data. So a peer that does not read stops
+// the sender after 278 writes of 100 bytes, as on Linux.
+const smallestWrite = 668
+
 // room returns how many more bytes u takes from a sender. As on Linux, the sender's buffer sets the limit.
 func (u *unix) room(from *unix) int {
-	return max(0, from.number(optionSendBuffer)-u.received.size()-len(u.messages)*datagramCost)
+	return max(0, from.number(optionSendBuffer)-u.received.size()-len(u.messages)*datagramCost-len(u.small)*smallestWrite)
 }
 
 func (u *unix) takes(from *unix) bool { return u.room(from) > 0 }
+
+// invites is POLLOUT for a sender. As on Linux, three quarters of a stream's buffer must be free. A message needs only some room.
+func (u *unix) invites(from *unix) bool {
+	if u.kind != SOCK_STREAM {
+		return u.takes(from)
+	}
+	return u.room(from) >= from.number(optionSendBuffer)/4*3
+}
 
 func (u *unix) unread() bool { return u.received.size() > 0 || len(u.messages) > 0 }
 
@@ -211,6 +224,10 @@ func (u *unix) send(p []byte, to Address) (int, linux.Errno) {
 		return 0, linux.EAGAIN
 	}
 	n := min(len(p), u.other.room(u))
+	if len(p) < smallestWrite {
+		n = len(p)
+		u.other.small = append(u.other.small, u.other.taken+u.other.received.size()+n)
+	}
 	u.other.received.push(p[:n])
 	u.other.notify()
 	return n, 0
@@ -223,8 +240,12 @@ func (u *unix) receiveBytes(p []byte, peek bool) (n int, from Address, _ bool, e
 	case u.other == nil:
 		err = linux.EINVAL
 	case u.received.size() > 0:
-		full := !u.takes(u.other)
-		if n = u.received.read(p, peek); full {
+		wasWritable := u.invites(u.other)
+		n = u.received.read(p, peek)
+		for !peek && len(u.small) > 0 && u.small[0] <= u.taken+n {
+			u.small = u.small[1:]
+		}
+		if !wasWritable && u.invites(u.other) {
 			u.other.notify()
 		}
 		from = senderAt(u.other.name)
@@ -245,7 +266,7 @@ func (u *unix) ready() (read, write bool) {
 	case u.other == nil:
 		return true, true
 	}
-	return u.unread() || u.shutRead, u.shutWrite || u.other.shutRead || u.other.takes(u)
+	return u.unread() || u.shutRead, u.shutWrite || u.other.shutRead || u.other.invites(u)
 }
 
 func (u *unix) addresses() (local, peer Address, connected bool) {

@@ -143,6 +143,7 @@ func (t tree) addMachine(f Facts) {
 func (t tree) addSettings(f Facts) {
 	t.file("proc/sys/kernel/hostname", "%s\n", f.Hostname)
 	t.file("proc/sys/kernel/osrelease", "%s\n", Release)
+	t.file("proc/sys/kernel/pid_max", "4194304\n")
 	t.file("proc/sys/kernel/random/boot_id", "%s\n", uuid(f.bootName()))
 	t.file("proc/sys/fs/file-max", "%d\n", MaxDescriptors)
 	t.file("proc/sys/net/core/somaxconn", "4096\n")

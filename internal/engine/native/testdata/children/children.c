@@ -1,7 +1,8 @@
-// Each part starts other processes. Those up to "rights" print the same on the real kernel.
+// Each part starts other processes. Those up to "identities" print the same on the real kernel.
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <pthread.h>
 #include <semaphore.h>
 #include <signal.h>
@@ -9,6 +10,7 @@
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/file.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -248,6 +250,114 @@ static void rights(void) {
 	SHOW(recvmsg(pair[0], &m, 0) + m.msg_controllen);
 }
 
+static void awaitSleep(pid_t child) { usleep(50000); }
+
+// stopped shows a call of a child that is stopped in it. Before the child goes on, it gets a byte.
+#define STOPPED(signal, call) do { \
+	socketpair(AF_UNIX, SOCK_STREAM, 0, fds); \
+	pid_t child = CHILD(setpgid(0, 0); SHOW(call)); \
+	awaitSleep(child), kill(child, signal), waitpid(child, 0, WUNTRACED), write(fds[1], "", 1), kill(child, SIGCONT), end(child); \
+} while (0)
+
+static int inEpoll(void) {
+	int set = epoll_create1(0);
+	struct epoll_event event = {EPOLLIN};
+	return epoll_ctl(set, EPOLL_CTL_ADD, fds[0], &event), epoll_wait(set, &event, 1, -1);
+}
+
+static int withTimeout(int fd) { return setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){60}, 16), fd; }
+
+static void stops(void) {
+	static char much[1 << 20];
+	STOPPED(SIGSTOP, inEpoll());
+	STOPPED(SIGTSTP, inEpoll());
+	STOPPED(SIGSTOP, sigtimedwait(&(sigset_t){1}, 0, &(struct timespec){2}));
+	STOPPED(SIGSTOP, read(withTimeout(fds[0]), &byte, 1));
+	STOPPED(SIGSTOP, read(fds[0], &byte, 1));
+	STOPPED(SIGTSTP, read(fds[0], &byte, 1));
+	STOPPED(SIGSTOP, poll(&(struct pollfd){fds[0], POLLIN}, 1, 60000));
+	STOPPED(SIGSTOP, usleep(200000));
+	STOPPED(SIGSTOP, write(fds[0], much, sizeof much) < sizeof much);
+	STOPPED(SIGSTOP, (write(fds[1], "ab", 2), recv(fds[0], much, 4, MSG_WAITALL)));
+}
+
+static volatile int heard;
+static void hear(int signal) { heard++; }
+
+static void orphans(void) {
+	prctl(PR_SET_CHILD_SUBREAPER, 1);
+	end(CHILD(setsid(); waitpid(CHILD(setpgid(0, 0); raise(SIGSTOP); pause()), 0, WUNTRACED)));
+	SHOW(end(-1));
+	sigaction(SIGCHLD, &(struct sigaction){.sa_handler = hear, .sa_flags = SA_NOCLDSTOP | SA_NOCLDWAIT | SA_RESTART}, 0);
+	pid_t child = CHILD(raise(SIGSTOP));
+	waitpid(child, 0, WUNTRACED), awaitSleep(child);
+	SHOW(heard);
+	SHOW((kill(child, SIGCONT), wait(0)));
+}
+
+static int *newWord(void) { return mmap(0, 4096, RW, MAP_SHARED | MAP_ANON, -1, 0); }
+static int awaitWord(int *word) { return syscall(SYS_futex, word, 0, 0, 0); }
+static int wakeWord(int *word, int most) { return syscall(SYS_futex, word, 1, most); }
+
+static void futexes(void) {
+	pid_t stranger = CHILD(awaitWord(newWord())); // at the same address
+	int *word = newWord();
+	for (int i = 0; i < 4; i++) awaitSleep(CHILD(awaitWord(word); __sync_fetch_and_add(word + 1, 1)));
+	SHOW(wakeWord(word, 1) + wakeWord(word, 1));
+	SHOW((awaitSleep(0), word[1]));
+	SHOW(wakeWord(word, 100));
+	SHOW(wakeWord(word, 100));
+	kill(stranger, SIGKILL);
+}
+
+static void others(void) {
+	struct rlimit limit;
+	int before = getdtablesize(), nice = getpriority(PRIO_PROCESS, 0);
+	pipe(fds);
+	pid_t child = CHILD(read(fds[0], &byte, 1); SHOW(getdtablesize()); SHOW(getpriority(PRIO_PROCESS, 0)); SHOW(fcntl(fds[1], F_GETFL) & O_NONBLOCK));
+	SHOW(prlimit(child, RLIMIT_NOFILE, &(struct rlimit){50, 50}, 0) | setpriority(PRIO_PROCESS, child, 19));
+	ioctl(fds[1], FIONBIO, &(int){1}), write(fds[1], "", 1), end(child);
+	SHOW(getdtablesize() == before && getpriority(PRIO_PROCESS, 0) == nice);
+	SHOW(prlimit(child, RLIMIT_NOFILE, 0, &limit));
+	SHOW(sched_getscheduler(child));
+	SHOW(sched_setaffinity(0, 8, (void *)&(long){0}));
+}
+
+static int isSame(int a, int b) {
+	struct stat one, other;
+	return fstat(a, &one), fstat(b, &other), one.st_dev == other.st_dev && one.st_ino == other.st_ino;
+}
+
+static void identities(void) {
+	int more[2];
+	pipe(fds), pipe(more);
+	SHOW(isSame(fds[0], fds[1]) - isSame(fds[0], more[0]));
+	SHOW(isSame(open("/proc/version", O_RDONLY), open("/proc/meminfo", O_RDONLY)));
+	symlink("/dev/null", "null"), symlink("null", "chain"), symlink("/dev", "devices"), symlink("/dev/stdout", "out");
+	SHOW(isSame(open("chain", O_WRONLY | O_CREAT, 0600), open("devices/null", O_RDONLY)));
+	SHOW(open("null", O_WRONLY | O_CREAT | O_EXCL, 0600));
+	SHOW(write(open("out", O_WRONLY | O_CREAT | O_APPEND, 0600), "linked\n", 7));
+	SHOW(fsync(open("null", O_WRONLY)));
+	SHOW(flock(open("/proc/self/exe", O_RDONLY), LOCK_EX) + flock(open("/proc/self/exe", O_RDONLY), LOCK_SH | LOCK_NB));
+}
+
+static void refusals(void) {
+	int fd = open("file", O_RDWR | O_CREAT, 0600);
+	SHOW(madvise(newWord(), 4096, MADV_WIPEONFORK) + madvise(newWord(), 4096, MADV_DONTFORK) + setuid(7) + setgid(7) + fchown(fd, 7, 7) +
+		setrlimit(RLIMIT_FSIZE, &(struct rlimit){1, 1}) + (long)mmap(0, 4096, RW, MAP_SHARED_VALIDATE | MAP_SYNC, fd, 0));
+}
+
+// robust ends with a robust mutex of a file.
+static void robust(void) {
+	int isNew = access("mapped", F_OK);
+	ftruncate(open("mapped", O_RDWR | O_CREAT, 0600), 4096);
+	pthread_mutex_t *mutex = (void *)inFile();
+	pthread_mutexattr_t kind;
+	pthread_mutexattr_init(&kind), pthread_mutexattr_setpshared(&kind, 1), pthread_mutexattr_setrobust(&kind, 1);
+	if (isNew) pthread_mutex_init(mutex, &kind);
+	puts(strerror(pthread_mutex_trylock(mutex))), pause();
+}
+
 static void bomb(void) { for (;;) if (fork() == 0) pause(); }
 static void stays(void) { CHILD(CHILD(pause()); pause()), CHILD(execl("/proc/self/exe", "", "pauses", 0)), pause(); }
 static void pauses(void) { pause(); }
@@ -267,5 +377,6 @@ int main(int count, char **all) {
 	const char *name = all[1];
 	arguments = all, setvbuf(stdout, 0, _IOLBF, 0);
 	PART(forks) PART(waits) PART(groups) PART(execs) PART(afterExec) PART(descriptors) PART(heirs) PART(memory) PART(proc) PART(rights)
+	PART(stops) PART(orphans) PART(futexes) PART(others) PART(identities) PART(refusals) PART(robust)
 	PART(bomb) PART(stays) PART(pauses) PART(leaves) PART(real) PART(namespaces) PART(lacks) PART(capabilities)
 }

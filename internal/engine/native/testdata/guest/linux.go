@@ -163,7 +163,8 @@ func useMachine() {
 // showID prints the id of the process, and whether the first process of the machine still runs.
 func showID() {
 	id := os.Getpid()
-	check(errors.Join(syscall.Kill(id, 0), syscall.Setgid(1), syscall.Setuid(1)))
+	check(errors.Join(syscall.Kill(id, 0), syscall.Setgid(0), syscall.Setuid(0)))
+	want(syscall.Setuid(1), error(syscall.EPERM))
 	want(must(syscall.Setsid()), id)
 	want(string(bytes.Fields(must(os.ReadFile(fmt.Sprintf("/proc/%d/stat", id))))[0]), fmt.Sprint(id))
 	fmt.Println(id, syscall.Kill(100, 0))
