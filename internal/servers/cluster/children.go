@@ -31,6 +31,7 @@ const (
 type children struct {
 	waiting     []sim.Disturbance          // faults that have found no child; N counts down with the turns of the next ones
 	killedUntil int64                      // the kill or the excused crash of a child explains an exit until then; see diskTrouble.now
+	sparedUntil sim.Time                   // no fault ends the server until then; see killsCaller
 	output      map[*native.Process][]byte // the last bytes of each living one
 }
 
@@ -72,24 +73,55 @@ func (n *node) lookAtChildren() {
 }
 
 func (n *node) hitChild(child *native.Process, d sim.Disturbance) {
-	w, name := n.world, child.Name()
-	if title := child.Title(); title != "" {
-		name += " (" + title + ")"
-	}
+	w, name := n.world, nameOfChild(child)
 	if d.Key.Purpose() == nemesis.PurposePauseChild {
 		length := max(min(time.Duration(d.Value.For), w.nemesis.Window()-time.Duration(w.stage.Kernel.Now())), time.Millisecond)
 		w.counts.pausedChildren++
 		w.note(n.Proc, kindChildPaused, fmt.Sprintf("has a child that is paused for %s: %s", sentences.Roughly(length), name), "process", child.Name(), "mark", 1)
 		n.holdUp(length)
 		n.life.trouble.skip(n, length)
+		n.interruptCalls(child)
 		child.PauseAlone(length)
 	} else if w.MayStop(n.Proc) { // the server may end without it
 		w.counts.killedChildren++
-		w.note(n.Proc, kindChildKilled, "has a child that is killed: "+name, "process", child.Name(), "mark", 1)
-		n.life.children.killedUntil = n.life.trouble.limit(n)
-		w.unsettle(0)
+		n.noteKill(child, "")
 		child.KillAlone()
 	}
+}
+
+func nameOfChild(child *native.Process) string {
+	if title := child.Title(); title != "" {
+		return child.Name() + " (" + title + ")"
+	}
+	return child.Name()
+}
+
+// noteKill comes before the kill of a child. where is "", or begins with a space.
+func (n *node) noteKill(child *native.Process, where string) {
+	n.world.note(n.Proc, kindChildKilled, "has a child that is killed"+where+": "+nameOfChild(child), "process", child.Name(), "mark", 1)
+	n.life.children.killedUntil = n.life.trouble.limit(n)
+	n.world.unsettle(0)
+}
+
+// killsCaller implements native.Config.KillsCaller.
+func (n *node) killsCaller(child *native.Process, call, path string) bool {
+	w := n.world
+	if !w.nemesis.Active() || w.spares(n.Proc, nemesis.PurposeKillCaller) || !w.MayStop(n.Proc) {
+		return false
+	}
+	fault := w.nemesis.ChildCalls(n.Proc, call, path)
+	if fault == nil {
+		return false
+	}
+	w.queue(fault) // for the record
+	n.noteKill(child, " before "+call+" of "+path)
+	n.life.children.sparedUntil = w.stage.Kernel.Now().Add(time.Duration(fault[0].Value.For))
+	return true
+}
+
+// isSpared reports whether a server must go on with what a killed child has left.
+func (n *node) isSpared() bool {
+	return n.up() && !n.world.faultsEnded && n.world.stage.Kernel.Now() < n.life.children.sparedUntil
 }
 
 // childEnds implements native.Config.ChildEnds.

@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 )
 
@@ -160,5 +161,59 @@ func TestStartsThatFaultsRepeatAreNotEndlessWork(t *testing.T) {
 			t.Fatal(err)
 		}
 		recorded(t, cat, file.Case).ends(t, want, "")
+	}
+}
+
+func TestProcessesAreTreatedAsOnLinux(t *testing.T) {
+	const power, kill, pause = "power-at n1 #0 = at 300ms for 10ms", "crash-at n1 #0 = at 100ms for 10ms", "pause n1 #0 = at 300ms for 10ms"
+	const newIDs = "new-id n1 t2 = yes\nnew-id n1 t3 = yes"
+	server := serverWithChildren(t)
+	stale, polls := server("stale", "", ""), server("polls", "", "")
+	play(t, stale, newIDs, kill, power, "same-id n1 = yes").ends(t, "CRASH/program-ended", "already running")
+	play(t, stale, newIDs, kill, "same-id n1 = yes").ends(t, "", "")
+	play(t, stale, newIDs, power).ends(t, "", "")
+	play(t, polls, pause, "interrupt n1 = yes").ends(t, "CRASH/program-ended", "Interrupted system call")
+	play(t, polls, pause).ends(t, "", "")
+}
+
+func TestSeedsFindWhatOnlyLinuxDoesToProcesses(t *testing.T) {
+	server := serverWithChildren(t)
+	for _, row := range []struct{ mode, fault, event string }{
+		{"stale", "power", kindSameID}, {"polls", "pause", kindInterrupted}, {"locks", "kill", kindChildKilled},
+	} {
+		cat := catalogueOf(t, server(row.mode, "", fmt.Sprintf("survives = [%q]", row.fault)))
+		runner, isFound := scenarios.NewRunner(cat), false
+		for seed := uint64(7); seed < 40 && !isFound; seed++ {
+			c, err := cat.Case("mixed", seed)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r := recorded(t, cat, c)
+			hasFault := len(r.events("n1", row.event, "")) > 0 && (row.mode != "locks" || len(r.events("n1", row.event, "killed before")) > 0)
+			if isFound = hasFault && len(r.findings()) > 0; !isFound {
+				continue
+			}
+			listed := cat.ExplicitOperations(c, mustRun(t, runner, c, scenarios.RunOptions{Record: true, RecordCalm: true}).Recorded)
+			if mustRun(t, runner, listed, scenarios.RunOptions{}).Digest != r.Digest {
+				t.Errorf("%s, seed %d: the explicit case has another run", row.mode, seed)
+			}
+		}
+		if !isFound {
+			t.Errorf("no seed finds the bug of the mode %s", row.mode)
+		}
+	}
+}
+
+func TestServerIsSparedAfterTheKillOfACaller(t *testing.T) {
+	const writes = "op c1 t0 = put k0 at n1 after 50ms\nop c1 t1 = put k0 at n1 after 50ms"
+	const restart = "crash-at n1 #0 = at 300ms for 10ms"
+	locks := serverWithChildren(t)("locks", "", "")
+	kill := fmt.Sprintf("kill-caller n1 #%d = at 0s for ", nemesis.OrdinalOf(nemesis.HashOf(nemesis.HashStart, "renameat of snapshot")))
+	for length, want := range map[string]int{"100ms": 2, "500ms": 1} {
+		r := play(t, locks, writes, restart, kill+length)
+		r.first(t, "n1", kindChildKilled, "before renameat of snapshot")
+		if got := len(r.events("n1", kind.Started, "")); got != want {
+			t.Errorf("spared for %s, the server starts %d times", length, got)
+		}
 	}
 }

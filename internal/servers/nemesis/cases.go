@@ -80,7 +80,7 @@ func SetLike(f *clusterfile.File, c, other *scenarios.Case) {
 		switch d.Key.Purpose() {
 		case PurposeSetting:
 			c.Overrides[d.Key.Subject().Kind] = d
-		case purposeEarly, purposeInspections, purposeLaterPOSIX, purposeFrequent, PurposeSendBuffer:
+		case purposeEarly, purposeInspections, purposeLaterPOSIX, purposeFrequent, PurposeSendBuffer, purposeSameID, purposeInterrupt:
 			c.Overrides = append(c.Overrides, d)
 		}
 	}

@@ -4,11 +4,13 @@ package nemesis
 // these faults only for the servers that have forked.
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
 	"time"
 
+	"raftsim/internal/engine/native"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -55,6 +57,63 @@ func (n *Nemesis) Forked(server sim.ProcID) (all []sim.Disturbance) {
 		}
 	}
 	return all
+}
+
+// A kill at a random time seldom hits a child while it holds a lock, or between two steps on the disk. So kill-caller waits for a
+// call of the disk with one kind of file. A kill of the whole server would free all locks and hide the harm, so the length
+// of this fault is a time without other kills.
+
+func killCallerFault() ownFault {
+	spec := sim.Spec{
+		Purpose: PurposeKillCaller, Name: "kill-caller", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldOrdinal,
+		Value: native.PlaceFormat{ValueFormat: sim.SpanFormat{}},
+		Doc:   "from the given time on, the next child process that makes a call of the disk is killed, and its server gets no other kill for a while; the number is a hash of the call",
+		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
+			s := d.Key.Subject()
+			return fmt.Sprintf("a child process of %s is killed in %s", stage.NameOf(s.A), cmp.Or(d.Value.Text, fmt.Sprint("the call ", s.Ordinal)))
+		},
+	}
+	return ownFault{spec: spec, noise: func(n *Nemesis) sim.Noise { return always(n.drawKillCaller) }}
+}
+
+// childCalls has the calls of the disk that children have made.
+type childCalls struct {
+	name     string // of the one that is asked about
+	isSteady bool   // a ready server has made it early, and will probably repeat it
+	count    uint64
+}
+
+// ChildCalls is the event of a child before a call of the disk. It returns the fault if the child must be killed. Call it only
+// while the nemesis is Active.
+func (n *Nemesis) ChildCalls(server sim.ProcID, call, file string) (fault []sim.Disturbance) {
+	name, now := call+" of "+kindOfFile(file), n.cluster.Now()
+	key := sim.MakeKey(PurposeKillCaller, sim.Subject{A: server, Ordinal: OrdinalOf(HashOf(HashStart, name))})
+	n.childCalls.name = name
+	n.childCalls.isSteady = n.cluster.Ready(server) && now <= n.cues.since.Add(n.config.Faults.Timeout)
+	v := n.askOnce(key)
+	if v.Calm() || now < sim.Time(v.At) {
+		return nil
+	}
+	n.answers[key] = sim.Value{}
+	return n.after(0, sim.Disturbance{Key: key, Value: v})
+}
+
+// drawKillCaller chooses a few calls in half of the runs, however many the children make.
+func (n *Nemesis) drawKillCaller(words *sim.Words) sim.Value {
+	c, now, end := &n.childCalls, int64(n.cluster.Now()), n.faultsEnd()
+	c.count++
+	if !n.draw.HarshProcesses || !n.draw.onceIn("kill-caller", 2) || now >= end || words.Below(1+c.count) != 0 {
+		return sim.Value{}
+	}
+	v := sim.Value{At: now, Text: c.name}
+	if c.isSteady {
+		v.At = words.Between(now, end-1)
+	}
+	v.For = end - v.At
+	if words.Below(2) == 0 {
+		v.For = LogBelow(words, v.For, 4)
+	}
+	return v
 }
 
 // childFormat is "at 1.2s child 2", or "at 1.2s for 300ms child 2". It implements sim.ValueFormat.

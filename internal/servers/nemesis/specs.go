@@ -18,7 +18,7 @@ import (
 // Specs declares all lines of a case except settings. A case may name a fault that the system is not
 // meant to survive.
 func Specs(operations ...sim.Spec) []sim.Spec {
-	all := slices.Concat(sockets.Specs(), tcpSpecs(), operations, switchSpecs(), []sim.Spec{scheduleSpec()})
+	all := slices.Concat(sockets.Specs(), tcpSpecs(), processSpecs(), operations, switchSpecs(), []sim.Spec{scheduleSpec()})
 	for _, own := range ownFaults() {
 		all = append(all, own.spec)
 	}
@@ -65,7 +65,7 @@ func Check(d sim.Disturbance, servers int) error {
 
 // OnlyForServers reports whether a fault of a purpose cannot name a client. Package faults checks its own.
 func OnlyForServers(p sim.Purpose) bool {
-	return disk.Owns(p) || p > PurposeSetting && FamilyOf(p) != ""
+	return disk.Owns(p) || p > PurposeSetting && FamilyOf(p) != "" || p == purposeSameID || p == purposeInterrupt
 }
 
 func lengthOf(d sim.Disturbance) string { return sentences.Roughly(time.Duration(d.Value.For)) }

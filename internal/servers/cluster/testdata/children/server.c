@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/epoll.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -27,6 +28,7 @@ int save(void) {
 }
 
 static void store(void) {
+	while (is("locks") && access("new", F_OK) == 0) sleep(1); // it takes that file for a sign that a child is at work
 	int status, child = fork();
 	if (child == 0) _exit(save());
 	if (is("aborts")) usleep(500), dprintf(2, "error: of the parent\n");
@@ -36,18 +38,31 @@ static void store(void) {
 	if (status != 0 && is("fragile")) abort();
 }
 
+// claim refuses to start if the file has the id of a living process, even its own.
+static void claim(void) {
+	int id = 0, f = open("pid", O_RDWR | O_CREAT, 0600);
+	if (read(f, &id, sizeof id) > 0 && kill(id, 0) == 0) dprintf(2, "already running\n"), exit(1);
+	id = getpid(), pwrite(f, &id, sizeof id, 0), sync();
+}
+
 int main(int count, char **arguments) {
 	struct sockaddr_in a = {.sin_family = AF_INET, .sin_port = htons(8000)};
 	int s = socket(AF_INET, SOCK_STREAM, 0), on = 1;
 	mode = arguments[1];
 	dprintf(1, "%s %d %s %s\n", getpwuid(getuid())->pw_name, getuid(), getenv("HOME"), getenv("USER"));
 	for (int i = 0; is("slow") && i < 12000; i++) getppid();
+	if (is("locks")) unlink("new");
+	if (is("stale")) claim();
 	if (is("daemon") && fork() > 0) return 0;
 	signal(SIGPIPE, SIG_IGN), setsockopt(s, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
 	int f = open("snapshot", O_RDONLY);
 	if (f >= 0 && read(f, values, sizeof values) < 0 || bind(s, (void *)&a, sizeof a) || listen(s, 16)) return 9;
 	dprintf(1, "%s listens\n", getenv("HOSTNAME"));
+	int set = epoll_create1(0);
+	struct epoll_event event = {EPOLLIN};
+	epoll_ctl(set, EPOLL_CTL_ADD, s, &event);
 	for (;;) {
+		if (is("polls") && epoll_wait(set, &event, 1, -1) < 0) perror("epoll_wait"), exit(1);
 		char request[1024] = "", value[32];
 		unsigned key;
 		int c = accept(s, 0, 0);
