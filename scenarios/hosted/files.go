@@ -2,7 +2,6 @@ package hosted
 
 import (
 	"fmt"
-	"strings"
 
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/engine/linux/files"
@@ -11,23 +10,6 @@ import (
 
 // This file passes the calls of a program to package files. It also has the moments of the disk, which come after
 // their calls.
-
-// diskModel returns what a power loss may take. The variable SIM_DISK in the environment of the program chooses it.
-func (p *Program) diskModel() (files.Model, error) {
-	for _, variable := range p.Env {
-		name, ok := strings.CutPrefix(variable, "SIM_DISK=")
-		switch word := strings.ToLower(strings.TrimSpace(name)); {
-		case !ok || word == "":
-		case word == "posix":
-			return files.POSIX, nil
-		case word == "ext4":
-			return files.Ext4, nil
-		default:
-			return 0, fmt.Errorf("SIM_DISK is %q in the environment of the program: it must be posix or ext4, or empty for the default", name)
-		}
-	}
-	return files.Lenient, nil
-}
 
 // opened is an open file or directory.
 type opened struct {

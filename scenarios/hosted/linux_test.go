@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/engine/linux/sockets"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
+	"raftsim/sim"
 )
 
 // tries runs the program in testdata/linux.
@@ -24,6 +25,7 @@ func TestLinux(t *testing.T) {
 	}
 	t.Run("calls", m.testCalls)
 	t.Run("unknown model", m.testUnknownModel)
+	t.Run("model of a case", m.testModelOfCase)
 	t.Run("dials", m.testDials)
 	t.Run("stored file", m.testStoredFile)
 }
@@ -48,11 +50,11 @@ func (m tries) testCalls(t *testing.T) {
 			"n1 syscall.Fsync: <nil>", "n1 links: content content a/file L---------", "n1 O_NOFOLLOW: too many symbolic links",
 			"n1 RemoveAll keeps the target of a link: <nil> <nil>", "n1 Chtimes: <nil> true", "n1 a read ends after a sync: true", "n1 pipe: 200000",
 		}},
-		{"TRY=power", power, []string{
+		{"TRY=power SIM_DISK=lenient", power, []string{
 			"n2 /a/sync: " + kept, "n2 /a/raw: " + kept, "n2 /a/plain: <> <nil>", "n2 /a/unnamed: " + lost, "n2 /b/named: " + kept,
 			"n2 /b/below/file: " + kept, "n2 /c/deep/file: " + kept,
 		}},
-		{"TRY=power SIM_DISK=posix", power, []string{"n2 /a/unnamed: " + lost, "n2 /b/named: " + kept, "n2 /b/below/file: " + lost, "n2 /c/deep/file: " + lost}},
+		{"TRY=power", power, []string{"n2 /a/unnamed: " + lost, "n2 /b/named: " + kept, "n2 /b/below/file: " + lost, "n2 /c/deep/file: " + lost}},
 		{"TRY=power SIM_DISK=EXT4", power, []string{"n2 /a/plain: <> <nil>", "n2 /a/unnamed: " + kept, "n2 /c/deep/file: " + kept}},
 		{env: "TRY=addresses", want: []string{
 			"n2 two loopback addresses: 127.0.0.1:7001 127.0.0.2:7001", "n2 port in use: address already in use",
@@ -66,7 +68,7 @@ func (m tries) testCalls(t *testing.T) {
 			"n1 too many probes: invalid argument", "n2 after a close without lingering: connection reset by peer",
 		}},
 		{"TRY=silent", power, []string{"n1 read: connection reset by peer 1s"}},
-		{env: "TRY=stuck", want: []string{"n1 KiB written: 2304 deadline", "n2 read: 8388608"}},
+		{env: "TRY=stuck", want: []string{"n1 KiB written: 2048 deadline", "n2 read: 8388608"}},
 		{"TRY=silent", "power-at n2 #0 = at 500ms for 3s", []string{"n1 read: connection timed out 3s"}},
 		{env: "TRY=ends", want: []string{
 			"n1 close with unread data: connection reset by peer broken pipe", "n1 writes to a closed peer: <nil> broken pipe",
@@ -108,8 +110,29 @@ func (m tries) testCalls(t *testing.T) {
 
 func (m tries) testUnknownModel(t *testing.T) {
 	m.program.Env = []string{"SIM_DISK=zfs"}
-	if _, err := scenarios.NewRunner(m.cat).Run(m.caseOf(t, 1), scenarios.RunOptions{}); err == nil || !strings.Contains(err.Error(), "must be posix or ext4") {
+	if _, err := scenarios.NewRunner(m.cat).Run(m.caseOf(t, 1), scenarios.RunOptions{}); err == nil || !strings.Contains(err.Error(), "must be posix, ext4 or lenient") {
 		t.Errorf("the run ended with the error %v", err)
+	}
+}
+
+func (m tries) testModelOfCase(t *testing.T) {
+	m.program.Env = []string{"TRY=power"}
+	c := m.caseOf(t, 2, "power-at n2 #0 = at 500ms for 100ms")
+	keeps := func() bool {
+		told := new(story)
+		if _, err := scenarios.NewRunner(m.cat).Run(c, scenarios.RunOptions{Narrator: told}); err != nil {
+			t.Fatal(err)
+		}
+		return strings.Contains(told.String(), "/c/deep/file: <kept>")
+	}
+	m.program.Env = []string{"TRY=power", "SIM_DISK=ext4"}
+	if keeps() {
+		t.Error("the variable has replaced the model of the case")
+	}
+	m.program.Env = []string{"TRY=power"}
+	c.Overrides = slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return d.Key.Purpose() == purposeDiskModel })
+	if !keeps() {
+		t.Error("a case without the line lacks the model lenient")
 	}
 }
 

@@ -23,7 +23,7 @@ func TestFaultsFindMistakes(t *testing.T) {
 	r := scenarios.NewRunner(cat)
 	result := func(scenario, mistake string, seed uint64, masks ...sim.Mask) *scenarios.Result {
 		t.Helper()
-		p.Env = []string{"MISTAKE=" + mistake}
+		p.Env = []string{"MISTAKE=" + mistake, "SIM_DISK=lenient"} // the program does not sync the name of its folder
 		c, err := cat.Case(scenario, seed)
 		if err != nil {
 			t.Fatal(err)

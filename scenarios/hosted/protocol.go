@@ -38,8 +38,8 @@ func NewProgram(name string, code []byte, cache string) (*Program, error) {
 // Scenarios returns the scenarios in which every server runs the program.
 func Scenarios(p *Program) []scenarios.Scenario {
 	return []scenarios.Scenario{
-		{Name: "calm", Doc: "no faults: delays, operations and the turns of goroutines vary", Make: makeCalm, Protocol: protocol{p}},
-		{Name: "mixed", Doc: "faults of networks, disks and machines; each run has its own selection and rates", Make: makeMixed, Protocol: protocol{p}},
+		{Name: "calm", Doc: "no faults: delays, operations and the turns of goroutines vary", Make: p.withDiskModel(makeCalm), Protocol: protocol{p}},
+		{Name: "mixed", Doc: "faults of networks, disks and machines; each run has its own selection and rates", Make: p.withDiskModel(makeMixed), Protocol: protocol{p}},
 	}
 }
 

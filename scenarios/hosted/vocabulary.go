@@ -25,6 +25,8 @@ const (
 	PurposeHome sim.Purpose = 83
 	// PurposeHang makes the disk of the leader hang from the end of the faults on.
 	PurposeHang sim.Purpose = 84
+
+	purposeDiskModel sim.Purpose = 193
 )
 
 // newVocabulary returns the vocabulary of these runs. It has the faults that any replicated program
@@ -45,6 +47,7 @@ func newVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
 		}
 	}
 	specs = append(specs,
+		diskModelSpec(),
 		sim.Spec{Purpose: PurposeOperation, Name: "op", Class: sim.ClassOperation, Doc: "a client chooses its next operation", Fields: sim.FieldA | sim.FieldEpoch, Value: operationFormat{}},
 		sim.Spec{Purpose: PurposeSchedule, Name: "schedule", Class: sim.ClassTiming, Words: scheduleWords, Doc: "the goroutines of a process take turns in a random order", Fields: sim.FieldA | sim.FieldEpoch, Value: sim.CountFormat{}},
 		sim.Spec{Purpose: PurposeSetting, Name: "setting", Class: sim.ClassSetting, Words: settingWords, Doc: "a setting of the program has another value than its lowest; the number is the way to the highest, in thousandths of a logarithmic scale", Fields: sim.FieldEpoch, Value: sim.CountFormat{}},

@@ -2,6 +2,7 @@ package hosted
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"raftsim/checker"
@@ -119,9 +120,6 @@ func (w *World) assemble(v *sim.Vocabulary, c *world.Config) (err error) {
 		return fmt.Errorf("hosted: a run has 1 to %d servers, 1 to %d clients and 1 to %d keys, not %d, %d and %d",
 			maxServers, maxClients, maxKeys, c.Servers, c.Plan.Clients, c.Plan.Keys)
 	}
-	if w.model, err = w.program.diskModel(); err != nil {
-		return err
-	}
 	if w.runtime == nil {
 		runtime, err := w.program.code.NewRuntime()
 		if err != nil {
@@ -143,11 +141,15 @@ func (w *World) assemble(v *sim.Vocabulary, c *world.Config) (err error) {
 	if err := w.stage.Reset(v, w, w.setup); err != nil {
 		return err
 	}
+	if w.model, err = w.diskModel(); err != nil {
+		return err
+	}
 	w.Links = stage.LinksOf(&w.stage)
 	w.history.Reset()
 	w.history.Limit = checker.MaxLimit
 	w.earlier, w.records = w.records, nil
-	changed := len(c.Masks) > 0 || len(c.Overrides) > 0
+	isChange := func(d sim.Disturbance) bool { return d.Key.Purpose() != purposeDiskModel }
+	changed := len(c.Masks) > 0 || slices.ContainsFunc(c.Overrides, isChange)
 	// A program that follows a record does not run, so it has no stacks to show at a standstill.
 	if w.changed && changed && w.stage.Events == nil {
 		w.records = make(map[life]*wasi.Record)
