@@ -92,7 +92,7 @@ func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
 	voters := p.votersWith(first)
 	most := min((voters.Len()-1)/2, int(cmp.Or(p.file.MaxDown, clusterfile.MostDown)))
 	for _, server := range append([]sim.ProcID{first}, p.after(first, voters&^faults.SideOf(first))...)[:most] {
-		if !p.node(server).role.NoFailover && !p.spares(server, fault) {
+		if n := p.node(server); !n.role.NoFailover && !n.isSpared() && !p.spares(server, fault) {
 			o.side |= faults.SideOf(server)
 		}
 	}

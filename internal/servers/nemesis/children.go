@@ -102,7 +102,8 @@ func (n *Nemesis) ChildCalls(server sim.ProcID, call, file string) (fault []sim.
 func (n *Nemesis) drawKillCaller(words *sim.Words) sim.Value {
 	c, now, end := &n.childCalls, int64(n.cluster.Now()), n.faultsEnd()
 	c.count++
-	if !n.draw.HarshProcesses || !n.draw.onceIn("kill-caller", 2) || now >= end || words.Below(1+c.count) != 0 {
+	hasFault := n.draw.HarshProcesses && n.draw.Name != minority.Name && n.draw.onceIn("kill-caller", 2) // that profile needs its kills
+	if !hasFault || now >= end || words.Below(1+c.count) != 0 {
 		return sim.Value{}
 	}
 	v := sim.Value{At: now, Text: c.name}
