@@ -110,6 +110,20 @@ func TestTheOthersMustServeWithoutAMinority(t *testing.T) {
 	}
 }
 
+func TestTheOperatorLeavesTheMembersOfSuchARunAlone(t *testing.T) {
+	enterRoot(t)
+	server := openBug(t, "members/none")
+	for _, c := range casesOf(server, "minority", 3) {
+		r := must(server.run(c, scenarios.RunOptions{Record: true, NoRemarks: true}))
+		if e := &r.result.Evidence; r.result.Verdict != scenarios.Pass || e.SetupsCompleted.Sum() != e.SetupsBegun.Sum() {
+			t.Errorf("seed %d: %v, with %v of the setups %v", c.Seed, r.result.Verdict, e.SetupsCompleted, e.SetupsBegun)
+		}
+		if again := must(server.runRecorded(c.Explicit(r.result.Recorded))); again.digest != r.digest {
+			t.Errorf("seed %d has the digest %x, and its explicit case %x", c.Seed, r.digest, again.digest)
+		}
+	}
+}
+
 func runNewest(t *testing.T, s *subject, window, lines string) *trial {
 	const text = "-- case.toml --\nversion = 1\nscenario = 'calm'\nseed = 1\nbase = 'noise 1'\nworkload.clients = 3\nworkload.keys = 2\n" +
 		"workload.application = 'native'\ncluster.nodes = 3\nworkload.operation_timeout = '1s'\nworkload.attempt_timeout = '1s'\nrun.liveness_timeouts = 9\nrun.behaviour = %d\nrun.window = '%s'\n-- overrides --\n%s\n"

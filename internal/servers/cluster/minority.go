@@ -67,7 +67,7 @@ func (p *player) takeMinorityOut(line sim.Disturbance) bool {
 
 // awaitWholeCluster reports whether all servers work, and have responded to a read and a write.
 func (p *player) awaitWholeCluster() bool {
-	if p.minorities.isOver {
+	if p.minorities.isOver || p.hasLastingExcuse() {
 		return false
 	}
 	p.restoreCalm()
@@ -80,8 +80,10 @@ func (p *player) awaitWholeCluster() bool {
 func (w *world) worksWithout(side faults.Side) bool {
 	working := w.connected()
 	isHindered := func(n *node) bool { return !side.Has(n.Proc) && !slices.Contains(working, n) }
-	return !slices.ContainsFunc(w.servers(), isHindered) && len(w.memberships) == 0 && !w.hasLastingFault()
+	return !slices.ContainsFunc(w.servers(), isHindered) && !w.hasLastingExcuse()
 }
+
+func (w *world) hasLastingExcuse() bool { return len(w.memberships) > 0 || w.hasLastingFault() }
 
 // beginOutage takes a server out, and as many of the next ones as its kind can do without.
 func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
@@ -189,9 +191,9 @@ func (w *world) addMinorityEvidence(c *evidence.Counts) {
 		return
 	}
 	need := evidence.Need{Name: "fault-tolerance", Text: "service while a minority is out", Met: w.setups.outages, Optional: true}
-	switch {
-	case slices.ContainsFunc(w.servers(), func(n *node) bool { return n.role.NoFailover }):
-		need.Help, need.Met = clusterfile.KeyFailover+" = false turns it off", 0
+	switch at := slices.IndexFunc(w.servers(), func(n *node) bool { return n.role.NoFailover }); {
+	case at >= 0:
+		need.Help, need.Met = fmt.Sprintf("the servers %q have %s = false", w.nodes[at].role.Name, clusterfile.KeyFailover), 0
 	case nemesis.TriesMinorities(w.file):
 		need.Help = fmt.Sprintf("one seed in %d checks it", nemesis.MinorityPeriod)
 	default:

@@ -11,6 +11,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -57,6 +58,7 @@ var minority = Profile{
 func focusOnMinorities() focus {
 	f := focusOnSetups((*planner).planMinorities)
 	f.noLoneFault = true
+	f.shapeLoad = func(_ *Nemesis, load *workload.Config) { load.NoOperators = true }
 	f.countServers = func(d *Draw) int { return d.serversOf(lineupsWithFailover(d.file)) }
 	return f
 }

@@ -7,6 +7,7 @@ package workload
 // known to be ahead, one client first makes a write.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -48,6 +49,7 @@ func (u *replicaWait) take(server sim.ProcID, states []State, err error) {
 	if !u.isUnderWay() {
 		return
 	}
+	states = newestOfEachPart(states)
 	hadGoals := u.shown[server].hasGoals
 	u.shown[server] = shown{states: states, err: err, hasGoals: hadGoals || err == nil}
 	for _, s := range states {
@@ -55,6 +57,12 @@ func (u *replicaWait) take(server sim.ProcID, states []State, err error) {
 			u.goals[s.Part] = max(u.goals[s.Part], s.Position)
 		}
 	}
+}
+
+// newestOfEachPart drops the earlier states, which a server may also show.
+func newestOfEachPart(states []State) []State {
+	states = slices.SortedFunc(slices.Values(states), func(a, b State) int { return cmp.Or(cmp.Compare(a.Part, b.Part), cmp.Compare(b.Position, a.Position)) })
+	return slices.CompactFunc(states, func(a, b State) bool { return a.Part == b.Part })
 }
 
 // planFinal keeps a client waiting, or lets it make the write.
