@@ -113,7 +113,7 @@ func TestEachFormatNamesWhatWasLost(t *testing.T) {
 		says   string
 	}{{1, ExitInconclusive, "unknown purpose"}, {2, ExitPass, "unknown purpose"}, {4, ExitInconclusive, "lacks 1 night"}} {
 		name := strconv.FormatUint(night.number, 10)
-		c := &store.Checkpoint{Plan: store.Plan{Night: name, Shards: 1}, Shard: 1, Started: time.Unix(int64(night.number), 0), Next: 9, Ended: true}
+		c := &store.Checkpoint{Plan: store.Plan{Night: name, Shards: 1}, Shard: 1, Started: time.Unix(int64(night.number), 0), Saved: time.Now(), Next: 9, Ended: true}
 		c.Tally.Scenarios = map[string]store.Runs{"calm": {Passed: 9}}
 		c.Replays = []store.Replay{{Case: "a1", Identity: "APP/x", Outcome: store.Unreadable, Detail: "unknown purpose"}}
 		if err := s.Save(c); err != nil {
@@ -193,7 +193,7 @@ func TestAListedFindingHasItsCommand(t *testing.T) {
 	defer s.Close()
 	for i, night := range []string{"a", "b"} {
 		plan := store.Plan{Night: night, Shards: 1, Known: []store.Entry{{Place: "k:1", Finding: "APP/x"}}}
-		c := &store.Checkpoint{Plan: plan, Shard: 1, Started: time.Unix(int64(1+i), 0), Next: 9, Ended: true}
+		c := &store.Checkpoint{Plan: plan, Shard: 1, Started: time.Unix(int64(1+i), 0), Saved: time.Now(), Next: 9, Ended: true}
 		c.Tally.Scenarios = map[string]store.Runs{"calm": {Passed: 9}}
 		c.Tally.See(store.Sighting{Identity: "APP/x", Scenario: "calm", Runs: 1, Seed: 7, Known: "k:1"})
 		if err := s.Save(c); err != nil {
