@@ -15,6 +15,7 @@ import (
 
 	"raftsim/internal/command/subject"
 	"raftsim/internal/gotest"
+	"raftsim/internal/run/redact"
 	"raftsim/internal/run/tether"
 )
 
@@ -105,7 +106,7 @@ func runGo(ctx context.Context, folder string, flags gotest.Flags, args ...strin
 	c.Dir, c.Stderr = folder, &said
 	output, err := tether.Output(c)
 	if err != nil {
-		return "", errors.New("go " + args[0] + ": " + cmp.Or(strings.TrimSpace(said.String()), err.Error()))
+		return "", errors.New("go " + args[0] + ": " + cmp.Or(redact.URLs(strings.TrimSpace(said.String())), err.Error()))
 	}
 	return string(output), nil
 }

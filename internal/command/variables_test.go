@@ -1,15 +1,15 @@
 package command
 
 import (
-	"errors"
 	"io/fs"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/command/subject"
 )
 
 const licensedTest = `package mine
@@ -54,10 +54,17 @@ func TestValuesOfTheEnvironmentStayOutOfFilesAndCommands(t *testing.T) {
 	simrun(t, cli.ExitViolation, "replay --env LICENSE=another-key "+file, "reproduced")
 }
 
-// A store keeps the error of a build.
 func TestErrorsOfBuildsLackTheCredentialsOfAProxy(t *testing.T) {
-	err := &subject.BuildError{Err: errors.New("reading https://token:xxxxx@proxy.example/m/@v/list: 403")}
-	if got, want := err.Error(), "reading https://proxy.example/m/@v/list: 403"; got != want {
-		t.Errorf("got %q, want %q", got, want)
+	proxy := httptest.NewServer(http.NotFoundHandler())
+	defer proxy.Close()
+	enterModule(t, map[string]string{
+		"a_test.go": "package mine\nimport _ \"example.com/missing\"\n",
+		"go.sum":    "example.com/missing v1.0.0 h1:AAAA\nexample.com/missing v1.0.0/go.mod h1:AAAA\n",
+	})
+	edit("go.mod", "module mine", "module mine\nrequire example.com/missing v1.0.0")
+	t.Setenv("GOPROXY", strings.Replace(proxy.URL, "://", "://token:password@", 1))
+	t.Setenv("GOSUMDB", "off")
+	if out := simrun(t, cli.ExitUsage, "test -json", proxy.URL); strings.Contains(out, "token") {
+		t.Error(out)
 	}
 }

@@ -5,7 +5,6 @@ package subject
 import (
 	"context"
 	"io"
-	"regexp"
 	"strconv"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"raftsim/internal/report/status"
 	"raftsim/internal/report/summary"
 	"raftsim/internal/run/further"
+	"raftsim/internal/run/redact"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
@@ -150,8 +150,5 @@ func (e Exit) Error() string { return "exit code " + strconv.Itoa(int(e)) }
 // BuildError is an error whose lines must stay apart, such as the output of a compiler.
 type BuildError struct{ Err error }
 
-// credentials matches the user and the password of a URL. The go command prints those of GOPROXY in part.
-var credentials = regexp.MustCompile(`://[^/\s]+@`)
-
-func (e *BuildError) Error() string { return credentials.ReplaceAllString(e.Err.Error(), "://") }
+func (e *BuildError) Error() string { return redact.URLs(e.Err.Error()) }
 func (e *BuildError) Unwrap() error { return e.Err }

@@ -25,6 +25,7 @@ import (
 	"raftsim/internal/engine/overlay"
 	"raftsim/internal/engine/program"
 	"raftsim/internal/engine/toolchain"
+	"raftsim/internal/run/redact"
 	"raftsim/internal/run/tether"
 )
 
@@ -187,7 +188,7 @@ func (b *builder) run(args ...string) (string, error) {
 		return "", b.ctx.Err()
 	}
 	if text := said.complaint(); errors.As(err, new(*exec.ExitError)) && text != "" {
-		err = errors.New(text)
+		err = errors.New(redact.URLs(text))
 	}
 	return strings.TrimSpace(string(out)), err
 }
