@@ -1,12 +1,16 @@
 package cluster
 
 // Many servers abort on purpose after an error of their disk. The kernel knows which thread got the error, and which one sent
-// SIGABRT. The user says with may_exit whether that is the plan.
+// SIGABRT. If that is one thread, and it has only logged in between, the error is the cause. For any other abort, the user says
+// with may_exit whether that is the plan.
 
 import (
+	"bytes"
 	"fmt"
 
 	"raftsim/internal/crash/logs"
+	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/servers/nemesis"
 )
 
 // GetsDiskError implements native.ThreadWatcher.
@@ -20,11 +24,43 @@ func (ts *threads) GetsDiskError(id int64) {
 		}
 	}
 	ts.errorUntil = ts.node.life.trouble.limit(ts.node)
-	ts.withID(id).errorUntil = ts.errorUntil
+	t := ts.withID(id)
+	t.errorUntil, t.reactsUntil = ts.errorUntil, ts.now()+burstGap
+}
+
+// noteWrite takes a write of the current thread to a file, or with "" to its output.
+func (ts *threads) noteWrite(file string, text []byte) {
+	t, b := ts.current(), burst{file: file, text: text}
+	isLog := bytes.IndexByte(text, 0) < 0 && b.isInLog()
+	if !isLog {
+		t.reactsUntil = 0
+	} else if ts.now() < t.reactsUntil {
+		t.reactsUntil = ts.now() + burstGap
+	}
+}
+
+// survivesChange implements files.Config.Moment. A logger may create, write and sync its file, but a new name is other work.
+func (n *node) survivesChange(op files.Op) bool {
+	if n.up() && n.life.threads != nil && op == files.OpRename {
+		n.life.threads.current().reactsUntil = 0
+	}
+	return n.survives(nemesis.Moment(op))
+}
+
+// abortsAtError reports whether the aborting thread has just got an error of the disk, and has only logged since.
+func (n *node) abortsAtError(e ending) bool {
+	ts := n.life.threads
+	if ts == nil || ts.aborter == nil || !e.bySignal {
+		return false
+	}
+	return ts.aborter.abortsAtError && n.life.trouble.awake < ts.aborter.errorUntil
 }
 
 // Aborts implements native.ThreadWatcher.
-func (ts *threads) Aborts() { ts.aborter = ts.current() }
+func (ts *threads) Aborts() {
+	ts.aborter = ts.current()
+	ts.aborter.abortsAtError = ts.now() < ts.aborter.reactsUntil
+}
 
 // mayAbortOnPurpose reports whether the program itself has ended with a panic or an abort, soon after an error of its disk.
 func (n *node) mayAbortOnPurpose(e ending) bool {

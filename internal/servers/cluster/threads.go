@@ -37,6 +37,10 @@ type thread struct {
 	end         int64
 	errorUntil  int64  // for its own errors
 	sinceError  []byte // its output while any error was recent
+
+	// reactsUntil is when a pause has separated the thread from its last error of the disk. Other work than logging sets it to 0.
+	reactsUntil   int64
+	abortsAtError bool // it has sent SIGABRT before that time
 }
 
 // burst is what a thread has written to one file without a pause, and without using a socket in between.
@@ -89,7 +93,11 @@ func (ts *threads) Ends() {
 }
 
 func (ts *threads) written(file string, text []byte) {
-	if !ts.node.up() || len(text) == 0 || bytes.IndexByte(text, 0) >= 0 {
+	if !ts.node.up() || len(text) == 0 {
+		return
+	}
+	ts.noteWrite(file, text)
+	if bytes.IndexByte(text, 0) >= 0 {
 		return
 	}
 	t, now := ts.current(), ts.now()

@@ -19,6 +19,9 @@ func failInC(t *testing.T, how, text, key string) trial {
 	if strings.HasPrefix(how, "full-") {
 		return play(t, s, "no-space n1 #4 = after 0 for 10ms")
 	}
+	if strings.HasPrefix(how, "unsynced-") {
+		return play(t, s, "sync-fails n1 #4 = yes")
+	}
 	return play(t, s)
 }
 
@@ -58,6 +61,19 @@ func TestClearFailuresNeedNoDeclaration(t *testing.T) {
 	}
 }
 
+func TestAThreadMayAbortAtItsOwnDiskError(t *testing.T) {
+	const text = "FATAL fsync failed, errno=5\n"
+	for _, c := range [][2]string{{"aborts", text}, {"aborts", ""}, {"asserts", ""}, {"reports-aborts", text}, {"hides-aborts", text}} {
+		failInC(t, "unsynced-"+c[0], c[1], "").ends(t, "", "")
+	}
+	failInC(t, "full-aborts", "cannot write\n", "").ends(t, "", "")
+	for _, how := range []string{"sleeps-aborts", "stores-aborts", "renames-asserts", "goes-on", "other-aborts", "frees", "faults"} {
+		if r := failInC(t, "unsynced-"+how, text, ""); r.Signature != "CRASH/program-ended" {
+			t.Errorf("%s: %v, %q", how, r.Violations, r.Undecided)
+		}
+	}
+}
+
 func TestMayExitCoversOnlyADeliberateAbortAfterADiskError(t *testing.T) {
 	const ended, all = "CRASH/program-ended", "may_exit = true"
 	advice := regexp.MustCompile(`add (may_exit = .*) to \[\[`)
@@ -65,17 +81,17 @@ func TestMayExitCoversOnlyADeliberateAbortAfterADiskError(t *testing.T) {
 		"cannot write\nFATAL stops\n--- end of the report ---\n", `{"level":"fatal","msg":"cannot write"}` + "\n",
 		"\x1b[31mFATAL\x1b[0m cannot write\n", "", "avoids a SIGSEGV and a double free\n",
 	} {
-		v, _ := failInC(t, "full-aborts", text, "").Primary()
+		v, _ := failInC(t, "full-sleeps-aborts", text, "").Primary()
 		found := advice.FindStringSubmatch(v.Limitations)
 		if found == nil {
 			t.Fatalf("%q: no advice in %+v", text, v)
 		}
 		for _, key := range []string{found[1], all} {
-			failInC(t, "full-aborts", text, key).ends(t, "", "")
+			failInC(t, "full-sleeps-aborts", text, key).ends(t, "", "")
 			failInC(t, "aborts", text, key).ends(t, ended, "SIGABRT")
 		}
 	}
-	failInC(t, "full-aborts", "cannot write\n", "may_exit = ['other']").ends(t, ended, "SIGABRT")
+	failInC(t, "full-sleeps-aborts", "cannot write\n", "may_exit = ['other']").ends(t, ended, "SIGABRT")
 	failInC(t, "full-goes-on", "cannot write\n", "may_exit = ['cannot write']").ends(t, ended, "a gap")
 	failInC(t, "full-frees", noSpace, all).ends(t, ended, "SIGABRT")
 	failInC(t, "full-faults", noSpace, all).ends(t, ended, "SIGSEGV")

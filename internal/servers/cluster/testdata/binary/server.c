@@ -92,6 +92,16 @@ static void fail(const char *how, char *text) {
 		for (int fd = creat("filler", 0600); write(fd, (char[4096]){0}, 4096) > 0;) fsync(fd), usleep(1000);
 		how += 5;
 	}
+	if (!strncmp(how, "unsynced-", 9)) { // it first waits for a failed sync
+		if (!access("filler", F_OK)) return;
+		for (int fd = creat("filler", 0600); write(fd, "x", 1) > 0 && !fsync(fd);) usleep(1000);
+		how += 9;
+	}
+	if (!strncmp(how, "sleeps-", 7)) usleep(80000), how += 7;
+	if (!strncmp(how, "stores-", 7)) write(creat("table", 0600), "x", 1), how += 7;
+	if (!strncmp(how, "renames-", 8)) rename("filler", "table"), creat("filler", 0600), how += 8;
+	if (!strncmp(how, "reports-", 8)) write(creat("server.log", 0600), text, strlen(text)), sync(), how += 8;
+	if (!strcmp(how, "asserts")) assert(!"synced");
 	if (!strncmp(how, "hides-", 6)) handling = "exit", signal(SIGABRT, on_fault), how += 6;
 	if (!strncmp(how, "logs-", 5)) handling = how, signal(SIGABRT, on_fault), how = "aborts";
 	if (!strcmp(how, "ends")) pthread_create(&t, 0, say, text);
