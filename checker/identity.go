@@ -21,10 +21,20 @@ func (v Violation) Identity() string {
 }
 
 // HasIdentity reports whether a violation has an identity, had it in an earlier version, or has a missing sync with it.
+// ClockMark does not count, because only a further run can add it.
 func (v Violation) HasIdentity(identity string) bool {
+	identity = WithoutClock(identity)
 	others := []string{v.Former, v.Previous, v.Earlier, v.MissingSync.Identity}
 	isOther := slices.Contains(others, identity) || strings.Contains(v.Older, "\t"+identity+"\n")
-	return identity != "" && isOther || identity == v.Identity()
+	return identity != "" && isOther || identity == WithoutClock(v.Identity())
+}
+
+// ClockMark ends the mark of a violation that goes away with true clocks.
+const ClockMark = "with a stopped or wrong clock"
+
+// WithoutClock returns an identity without ClockMark.
+func WithoutClock(identity string) string {
+	return strings.TrimSuffix(strings.TrimSuffix(identity, ", "+ClockMark), markSeparator+ClockMark)
 }
 
 // SplitIdentity returns the signature and the mark of an identity.

@@ -141,7 +141,7 @@ type Parts struct {
 	Headline   string `json:"headline,omitempty"`   // what is wrong with a response, if the checker can tell: "get saw an old value"
 	Locks      string `json:"locks,omitempty"`      // the goroutines that hold and wait in a standstill, at the very start
 	Line       string `json:"line,omitempty"`       // of the failing call in that test: "a_test.go:12"
-	// IsCutShort says that a limit or an interrupt has ended the experiment for a missing sync, so there may be one.
+	// IsCutShort says that a limit or an interrupt has ended the experiment for a missing sync or a wrong clock, so that may be the cause.
 	IsCutShort bool `json:"cut_short,omitempty"`
 }
 

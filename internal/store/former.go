@@ -56,6 +56,9 @@ func (m *memory) formerNames(c *contents) map[string]formerName {
 
 // FormerOf returns a former identity of a finding that nights of its version have shown, or else its newest one of version 0, or "".
 func (t *Tally) FormerOf(identity string, wasShown func(name string, version int) bool) (name string, version int) {
+	if name, version := names.BeforeClock(identity); name != identity && wasShown(name, version) {
+		return name, version
+	}
 	for _, name := range t.Before[identity] {
 		if wasShown(name, 1) {
 			return name, 1

@@ -87,3 +87,20 @@ func TestACauseTakesOverAllItsSymptoms(t *testing.T) {
 		t.Errorf("got %+v", h.Findings)
 	}
 }
+
+func TestAFindingKeepsItsPastWhenItNeedsAWrongClock(t *testing.T) {
+	const old = "LIN/not-linearizable: get saw an old value"
+	const renamed = old + ", with a stopped or wrong clock"
+	s := newStore(t)
+	first, second := checkpoint(1, 1, 1, 10), checkpoint(2, 1, 1, 10)
+	first.show(old, "calm", 1, "")
+	first.Tally.Naming = 3
+	second.show(renamed, "calm", 1, "")
+	second.Tally.Naming, second.Tally.Before = NewestNaming, map[string][]string{renamed: {old}}
+	must(t, s.Save(first))
+	must(t, s.Save(second))
+	h := history(t, s)
+	if f := h.Findings[0]; len(h.Findings) != 1 || f.Identity != renamed || f.State != Known || f.First.Night != h.Nights[0].Name {
+		t.Errorf("got %+v", h.Findings)
+	}
+}

@@ -23,7 +23,7 @@ func (k *Known) LimitFor(scenario string, res *scenarios.Result, usual further.L
 	k.Accept(scenario, &accepted, now)
 	needsTrials := func(e KnownEntry) bool {
 		isOfSyncs := names.IsAbout(e.Rule, names.RuleMissingSync)
-		return e.holds(now) && (e.Scenario == "" || e.Scenario == scenario) && (isOfSyncs || e.Detail != "")
+		return e.holds(now) && (e.Scenario == "" || e.Scenario == scenario) && (isOfSyncs || names.NeedsClock(e.Finding) || e.Detail != "")
 	}
 	if accepted.Verdict != scenarios.Violation || slices.ContainsFunc(k.Entries(), needsTrials) {
 		return further.All

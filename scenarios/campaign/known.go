@@ -38,7 +38,7 @@ import (
 // an entry can name one finding by its identity:
 //
 //	finding = "LIN/not-linearizable: put answered too much"
-//	version = 3                # of that name, as the campaign prints it
+//	version = 4                # of that name, as the campaign prints it
 //	rate = "4/60"              # optional: a store accepts the finding in so many runs
 //
 // It covers no other finding. Without a version, it also covers the findings that had its name in an earlier release.

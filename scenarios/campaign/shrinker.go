@@ -124,10 +124,10 @@ func (s *shrinker) shrink(k Kept) Kept {
 }
 
 // withCause drops the smallest cases of a search until one has the cause of its finding. The search follows only the symptom,
-// which another missing sync can share.
+// which another cause can share.
 func (s *shrinker) withCause(cat *scenarios.Catalogue, k Kept, found []*shrink.Result) []*shrink.Result {
 	const mostTries = 3
-	if !names.IsMissingSync(k.Identity) {
+	if !names.IsMissingSync(k.Identity) && !names.NeedsClock(k.Identity) {
 		return found
 	}
 	sameCause := names.Entry{Finding: k.Identity}

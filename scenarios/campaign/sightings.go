@@ -73,7 +73,7 @@ func (s *sightings) write(c *Config, k Kept) (file, own string, err error) {
 	v, _ := k.Result.Primary()
 	file, err = WriteNew(c.Out, Stem(k.Written.Case, k.Written.Result), func(path string) ([]byte, error) {
 		at := slices.IndexFunc(s.files, func(old sighting) bool {
-			isSame := old.Identity == k.Identity || old.Identity == v.Identity() || isUnnamed(old.Result)
+			isSame := old.Identity == k.Identity || old.Identity == checker.WithoutClock(v.Identity()) || isUnnamed(old.Result)
 			return old.file == path && isSame && old.Scenario == k.Scenario && old.Seed == k.Seed
 		})
 		own = path

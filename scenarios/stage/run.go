@@ -168,6 +168,9 @@ func (r *Run) End() {
 	r.Kernel.Stop()
 }
 
+// GoOn undoes End, so that RunUntil delivers events again.
+func (r *Run) GoOn() { r.ended = false }
+
 // Ended reports whether End was called.
 func (r *Run) Ended() bool { return r.ended }
 

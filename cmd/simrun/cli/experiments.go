@@ -21,7 +21,7 @@ import (
 )
 
 func addExperiments(cmd *cobra.Command, limit *further.Limit) {
-	cmd.Flags().Var(limit, "experiments", "look this long for the missing sync behind each failure, or off; not if --known needs the result")
+	cmd.Flags().Var(limit, "experiments", "look this long for the missing sync or wrong clock behind each failure, or off; not if --known needs the result")
 }
 
 // singleRun supervises the further runs for one case.
@@ -145,7 +145,7 @@ func (a *app) announceFailing(k campaign.Kept, f *campaignFlags, show *progress)
 	show.tell(a.err, text)
 }
 
-// writeUnfinished says that a run lacks its search for a missing sync. The first of the commands repeats that run, without a limit.
+// writeUnfinished says that a run lacks its search for a cause. The first of the commands repeats that run, without a limit.
 func writeUnfinished(w io.Writer, res *scenarios.Result, limit further.Limit, commands []campaign.Command) {
 	if v, _ := res.Primary(); !v.Parts.IsCutShort || len(commands) == 0 {
 		return
@@ -154,6 +154,10 @@ func writeUnfinished(w io.Writer, res *scenarios.Result, limit further.Limit, co
 	if limit == further.Off {
 		state = "off"
 	}
-	writeItem(w, "the search for a missing sync was ", state)
+	cause := "a missing sync"
+	if res.Counts.PowerLosses == 0 {
+		cause = "a wrong clock"
+	}
+	writeItem(w, "the search for "+cause+" was ", state)
 	fmt.Fprint(w, commandLines(campaign.Command{What: "finish", Line: commands[0].Line}))
 }

@@ -63,6 +63,15 @@ func UnreleasedLock(holder LockSite, started []string) string {
 	return leakedLock + holder.Function + calledBy(holder) + prefixed(", whose new goroutine waits in ", sortedList(started))
 }
 
+// EndlessWait returns the mark of a server that cannot end, because some functions wait for something else than a lock.
+func EndlessWait(sites []LockSite) string {
+	var functions []string
+	for _, s := range sites {
+		functions = append(functions, s.Function)
+	}
+	return "an endless wait in " + sortedList(functions)
+}
+
 // RenameByLocks gives a standstill the mark of its locks. It is one finding, whichever request has first lacked a response.
 func RenameByLocks(v *checker.Violation, mark string) {
 	Rename(v, CommitA7cda2a8, mark)

@@ -32,7 +32,14 @@ func (e Entry) LacksLimits() bool {
 func (e Entry) Names(v checker.Violation) bool { return e.Finding == Listed(Of(v)) }
 
 // Covers reports whether an entry applies to a violation. One from an earlier release covers all that it did there.
+// The entry for a symptom also covers the runs in which that needs a wrong clock.
 func (e Entry) Covers(v checker.Violation) bool {
+	if NeedsClock(e.Finding) {
+		return e.Names(v)
+	}
+	if In(v, Commit6f751d4e) != "" {
+		v = withoutClock(v)
+	}
 	switch {
 	case e.IsNarrow():
 		hasChecksums := e.Checksums == "" || JoinChecksums(e.Checksums, v.MissingSync.Callers) == e.Checksums

@@ -17,7 +17,7 @@ import (
 )
 
 // Version is that of the names which this program gives. Known entries and stores record it.
-const Version = 3
+const Version = 4
 
 // FirstInEntries is the first version that known entries record.
 const FirstInEntries = 2
@@ -32,6 +32,7 @@ const (
 	Commit57fe1b96
 	CommitA7cda2a8
 	Commit6242ed6b
+	Commit6f751d4e
 )
 
 type release struct {
@@ -49,6 +50,7 @@ var releases = [...]release{
 	Commit57fe1b96: {commit: "57fe1b96", version: 1, field: func(v *checker.Violation) *string { return &v.Earlier }, ignoresExact: true},
 	CommitA7cda2a8: {commit: "a7cda2a8", version: 1, ignoresExact: true},
 	Commit6242ed6b: {commit: "6242ed6b", version: 2},
+	Commit6f751d4e: {commit: "6f751d4e", version: 3},
 }
 
 // Of returns the name of the finding that a violation belongs to: that of its cause, or else that of its symptom.
@@ -126,7 +128,7 @@ func Symptoms(v checker.Violation, since Release) []string {
 
 // Has reports whether a name from a seed file or a store means a violation.
 func Has(v checker.Violation, name string) bool {
-	return v.HasIdentity(name) || sim.Printable(v.Identity()) == name
+	return v.HasIdentity(name) || checker.WithoutClock(sim.Printable(v.Identity())) == checker.WithoutClock(name)
 }
 
 // Breaks reports whether the rule in a seed file of any release means a violation. The panic of a spec, for example, was once
@@ -160,7 +162,7 @@ func PastOf(v checker.Violation) (p Past) {
 	if first != "" && second != "" && v.Property != checker.Test {
 		p.Formers = []string{first, second}
 	}
-	if before := cmp.Or(In(v, CommitA7cda2a8), v.Identity()); before != Of(v) {
+	if before := cmp.Or(In(v, CommitA7cda2a8), In(v, Commit6f751d4e), v.Identity()); before != Of(v) {
 		p.Before = sim.Printable(before)
 	}
 	for _, name := range Symptoms(v, Commit57fe1b96) {

@@ -127,7 +127,11 @@ func (s *syncSearch) try(t *syncTrial) tried {
 		return tried{syncTrial: t}
 	}
 	s.stepsLeft -= int64(o.Steps)
-	return tried{syncTrial: t, shows: further.shownIn(o), hasVerdict: o.CutOff == "" && o.Unfinished == nil && o.Judgement.Inconclusive == 0}
+	return tried{syncTrial: t, shows: further.shownIn(o), hasVerdict: hasVerdict(o)}
+}
+
+func hasVerdict(o *runs.Outcome) bool {
+	return o.CutOff == "" && o.Unfinished == nil && o.Judgement.Inconclusive == 0
 }
 
 // has reports whether a trial fails in the same way. The name of a wrong response or a crash also says what power losses took, so
@@ -368,10 +372,15 @@ func ofTrial(v checker.Violation) checker.Violation {
 	return v
 }
 
-// addCauses makes the experiment for a failing run. The searches for smaller and similar cases follow only the symptom.
-func (w *world) addCauses(v *sim.Vocabulary, c runs.Config, o *runs.Outcome, trials *supervised) error {
+// looksForCauses reports whether a failing run gets experiments. The searches for smaller and similar cases follow only the symptom.
+func (w *world) looksForCauses(c runs.Config) bool {
 	isSearch := c.NoCauses || c.NoDigest || c.Until != ""
-	if len(o.Violations) == 0 || o.Counts.PowerLosses == 0 || isSearch || w.overLimit || w.debugStop != nil {
+	return !isSearch && !w.overLimit && w.debugStop == nil
+}
+
+// addCauses makes the experiment for a failing run.
+func (w *world) addCauses(v *sim.Vocabulary, c runs.Config, o *runs.Outcome, trials *supervised) error {
+	if len(o.Violations) == 0 || o.Counts.PowerLosses == 0 || !w.looksForCauses(c) {
 		return nil
 	}
 	key := experimentKey{programs: w.programs, digest: o.Digest, violations: len(o.Violations)}

@@ -109,6 +109,8 @@ type difference struct {
 	onlyExt4 bool
 	leftOut  sim.Purpose // its lines have no effect
 	trial    *syncTrial
+	clocks   clockTrial
+	livesOn  lifeID // no kill ends its grace time
 
 	diversion *workload.Diversion
 }
@@ -167,7 +169,7 @@ func noteIfGone(remark string) func(checker.Violation, []checker.Violation, bool
 func noteOnModel(found checker.Violation, onExt4 []checker.Violation, decided bool) string {
 	sameRule := slices.IndexFunc(onExt4, func(v checker.Violation) bool { return v.Signature() == found.Signature() })
 	switch {
-	case slices.ContainsFunc(onExt4, func(v checker.Violation) bool { return v.Identity() == found.Identity() }):
+	case slices.ContainsFunc(onExt4, func(v checker.Violation) bool { return v.Identity() == checker.WithoutClock(found.Identity()) }):
 		return alsoOnExt4
 	case sameRule >= 0:
 		return fmt.Sprintf(otherOnExt4, onExt4[sameRule].Identity())

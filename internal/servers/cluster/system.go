@@ -241,6 +241,7 @@ func ownRules() []checker.Rule {
 		{Property: checker.Crash, Name: "program-busy", Doc: "A program waits from time to time; it calculated without a pause."},
 		{Property: checker.Crash, Name: "program-too-large", Doc: "A program keeps to the limit of memory; it asked for more."},
 		{Property: checker.Liveness, Name: "server-not-ready", Doc: "After the faults each server gets ready, as cluster.toml defines it; one did not."},
+		{Property: checker.Liveness, Name: ruleNoExit, Doc: "A server that begins to stop after SIGTERM can end; one could not, even without faults, clients and peers."},
 		{Property: checker.Liveness, Name: workload.LeaseNeverEnds, Doc: "After the faults a lease expires; the servers refused its lock for much longer than ttl."},
 		{Property: checker.Linearizability, Name: workload.LeaseEndedEarly, Doc: "A lease lasts for ttl from the call that acquired or renewed it; its holder lost it sooner."},
 		{Property: checker.ElectionSafety, Name: ruleTwoLeaders},

@@ -61,6 +61,15 @@ func TestClearFailuresNeedNoDeclaration(t *testing.T) {
 	}
 }
 
+func TestABinaryThatCannotEnd(t *testing.T) {
+	for how, hangs := range map[string]bool{"deadlock": true, "forgets": true, "ignores": false, "well": false} {
+		r := play(t, serverInC(t, `["sync"]`, fmt.Sprintf("['sync', 'stops', %q]", how)), termN1)
+		if hangs != strings.Contains(r.Identity(), "C.stop_at_signal") || hangs != (r.Signature != "") {
+			t.Errorf("%s: %q", how, r.findings())
+		}
+	}
+}
+
 func TestAThreadMayAbortAtItsOwnDiskError(t *testing.T) {
 	const text = "FATAL fsync failed, errno=5\n"
 	for _, c := range [][2]string{{"aborts", text}, {"aborts", ""}, {"asserts", ""}, {"reports-aborts", text}, {"hides-aborts", text}} {

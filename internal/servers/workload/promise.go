@@ -127,8 +127,12 @@ func (ch *keyCheck) isBeforeRestarts(v checker.Violation) bool {
 	})
 }
 
-// advise adds the weaker promises that the run keeps to the violations of the model.
+// advise adds the weaker promises that the run keeps to the violations of the model. A wrong clock lets a correct lease
+// give old reads, and a weaker promise would then hide the real bugs of that lease.
 func (ch *keyCheck) advise(violations []checker.Violation) {
+	if hasWrongClock := ch.config.HasWrongClock; hasWrongClock != nil && hasWrongClock() {
+		return
+	}
 	if !slices.ContainsFunc(violations, ch.isBeforeRestarts) || ch.plan.reads == stale || ch.plan.model == lockModel || len(ch.rounds.violations) > 0 {
 		return
 	}

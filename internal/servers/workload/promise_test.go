@@ -373,6 +373,11 @@ func TestNoWeakerReadsForWhatMayBeALoss(t *testing.T) {
 		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, "set reads = ") != advises {
 			t.Errorf("%s: %s", script, detail)
 		}
+		w.config.HasWrongClock = func() bool { return true }
+		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, "set reads = ") {
+			t.Errorf("%s, with a wrong clock: %s", script, detail)
+		}
+		w.config.HasWrongClock = nil
 		w.ends = []serverEnd{{restart: afterRestart}}
 		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, "set reads = ") {
 			t.Errorf("%s, after a restart: %s", script, detail)

@@ -84,6 +84,21 @@ __attribute__((noinline)) void second_abort(void) { say(""), abort(); }
 static void (*volatile absent)(void);
 __attribute__((noinline)) void null_call(void) { absent(), absent(); }
 
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static void *flush(void *unused) { return pthread_mutex_lock(&lock), NULL; }
+
+static void *stop_at_signal(void *how) {
+	sigset_t set;
+	pthread_t t;
+	int number;
+	sigemptyset(&set), sigaddset(&set, SIGTERM);
+	while (!sigwait(&set, &number) && !strcmp(how, "ignores")) {}
+	if (!strcmp(how, "deadlock")) pthread_mutex_lock(&lock);
+	if (!strcmp(how, "forgets")) pthread_mutex_lock(&lock), pthread_cond_wait(&(pthread_cond_t)PTHREAD_COND_INITIALIZER, &lock);
+	pthread_create(&t, 0, flush, 0), pthread_join(t, 0);
+	exit(0);
+}
+
 // fail writes a text in the way that how names. With "full-" before that, it first waits for a full disk.
 static void fail(const char *how, char *text) {
 	pthread_t t;
@@ -101,6 +116,7 @@ static void fail(const char *how, char *text) {
 	if (!strncmp(how, "stores-", 7)) write(creat("table", 0600), "x", 1), how += 7;
 	if (!strncmp(how, "renames-", 8)) rename("filler", "table"), creat("filler", 0600), how += 8;
 	if (!strncmp(how, "reports-", 8)) write(creat("server.log", 0600), text, strlen(text)), sync(), how += 8;
+	if (!strcmp(how, "stops")) sigprocmask(SIG_BLOCK, &(sigset_t){{1 << (SIGTERM - 1)}}, 0), pthread_create(&t, 0, stop_at_signal, text);
 	if (!strcmp(how, "asserts")) assert(!"synced");
 	if (!strncmp(how, "hides-", 6)) handling = "exit", signal(SIGABRT, on_fault), how += 6;
 	if (!strncmp(how, "logs-", 5)) handling = how, signal(SIGABRT, on_fault), how = "aborts";

@@ -130,8 +130,13 @@ func main() {
 	if has("slow-start") {
 		time.Sleep(300 * time.Millisecond)
 	}
-	go s.serve(must(net.Listen("tcp", ":7000")))
+	listener := must(net.Listen("tcp", ":7000"))
+	go s.serve(listener)
 	log.Print("serves")
+	if how, ok := strings.CutPrefix(os.Args[len(os.Args)-1], "stop:"); ok {
+		s.stopAtSignal(how, signals, listener)
+		return
+	}
 	for range signals {
 		if log.Print("has got SIGTERM"); has("panic-at-term") {
 			panic("cannot stop")
@@ -294,7 +299,11 @@ func afterRestart() {
 
 func (s *store) serve(l net.Listener) {
 	for {
-		go s.answer(must(l.Accept()))
+		c, err := l.Accept()
+		if errors.Is(err, net.ErrClosed) {
+			return
+		}
+		go s.answer(must(c, err))
 	}
 }
 

@@ -1,0 +1,102 @@
+package cluster
+
+// This file sends SIGTERM, and kills a server at the end of its grace time. That alone is no violation: the server may ignore the
+// signal, or wait for a fault, a client or a peer. So two further runs follow (stoptrial.go). The first shows whether the signal
+// means a stop. The second equals the run up to the kill, and lets the process live on.
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/crash/dump"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/kind"
+	"raftsim/internal/servers/clusterfile"
+	"raftsim/scenarios/stage"
+	runs "raftsim/scenarios/world"
+	"raftsim/sim"
+)
+
+const ruleNoExit = "no-exit-after-sigterm"
+
+// mostStopTrials bounds the kills of one run that get further runs.
+const mostStopTrials = 3
+
+// lifeID names one life of a server.
+type lifeID struct {
+	server sim.ProcID
+	life   uint64
+}
+
+// forcedKill is the end of a process that has outlasted its grace time.
+type forcedKill struct {
+	lifeID
+	build        int
+	step         uint64
+	at           sim.Time
+	waitsForLock bool
+}
+
+// terminate sends SIGTERM. The server starts again the given time after its exit.
+func (n *node) terminate(down time.Duration) {
+	w := n.world
+	if !n.up() || n.life.stopping {
+		return
+	}
+	w.counts.terms++
+	n.life.stopping, n.life.down, n.life.ready = true, down, false
+	w.unsettle(0)
+	w.note(n.Proc, kind.Signalled, "gets SIGTERM", "signal", "SIGTERM", "mark", 1)
+	n.life.process.Signal(native.SIGTERM)
+	k := &w.stage.Kernel
+	k.ScheduleTimer(sim.Event{At: k.Now().Add(grace(w.file)), To: n.Proc, Kind: eventGraceOver, Payload: uint32(n.lives)})
+}
+
+// grace returns the time from SIGTERM to the kill. It leaves most of the recovery to the next start.
+func grace(f *clusterfile.File) time.Duration { return min(10*f.Timeout, f.Recovery/3) }
+
+// endGrace kills a process that still runs after SIGTERM.
+func (n *node) endGrace() {
+	w, id := n.world, lifeID{server: n.Proc, life: n.lives}
+	if w.livesOn == id {
+		w.stage.End()
+		return
+	}
+	if w.difference == (difference{}) && !n.hasReadDamage() {
+		stacks := n.life.stacks()
+		w.forcedKills = append(w.forcedKills, forcedKill{
+			lifeID: id, build: n.build, step: w.stage.Kernel.Steps(), at: w.stage.Kernel.Now(),
+			waitsForLock: slices.ContainsFunc(dump.ReadGoroutines(stacks), (*dump.Goroutine).WaitsForLock),
+		})
+		if w.stage.Events != nil {
+			n.recordWaits(stacks)
+		}
+	}
+	w.counts.forced++
+	w.note(n.Proc, kind.Signalled, fmt.Sprintf("gets SIGKILL, because it still runs %v after SIGTERM", grace(w.file)), "signal", "SIGKILL", "mark", 1)
+	n.kill(stage.Crashed, n.life.down)
+}
+
+// addHangs adds a violation for each killed process that could never have ended. The verdict depends on these further runs, so
+// no limit of experiments applies to them.
+func (w *world) addHangs(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) error {
+	if w.overLimit || w.debugStop != nil {
+		return nil
+	}
+	trials := stopTrials{world: w, vocabulary: v, config: forFurtherRun(c), calm: map[calmKey]*calmStop{}}
+	trials.hasOutage = slices.ContainsFunc(o.Violations, func(v checker.Violation) bool { return v.Property == checker.Liveness })
+	for _, kill := range w.forcedKills[:min(len(w.forcedKills), mostStopTrials)] {
+		found, err := trials.hangOf(kill)
+		if errors.As(err, new(*sim.StoppedError)) { // any other error is on a path that the run did not take
+			return err
+		}
+		if found != nil {
+			found.Step, found.At = kill.step, int64(kill.at)
+			o.Violations = append(o.Violations, *found)
+		}
+	}
+	return nil
+}
