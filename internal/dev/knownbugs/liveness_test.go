@@ -124,10 +124,31 @@ func TestTheOperatorLeavesTheMembersOfSuchARunAlone(t *testing.T) {
 	}
 }
 
-func runNewest(t *testing.T, s *subject, window, lines string) *trial {
+func TestSizeOfAMinority(t *testing.T) {
+	folder := copyOfClassic(t)
+	path := filepath.Join(folder, "cluster.toml")
+	if err := os.WriteFile(path, []byte(strings.Replace(string(must(os.ReadFile(path))), "count = 3", "count = 5", 1)), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for want, change := range map[string]func(*clusterfile.Role){
+		"without n1,n2": nil,
+		"without n1":    func(r *clusterfile.Role) { r.LeadsLog = "$${group} leader in term $${term}" },
+	} {
+		server := variantOfClassic(t, folder, "", change)
+		r := runNewest(t, server, 5, "2s", "formed = yes\nminority-cut #1 = at 1s with n1")
+		if err := r.recordEvents(); err != nil {
+			t.Fatal(err)
+		}
+		if !slices.ContainsFunc(r.record.Events, func(e record.Event) bool { return strings.HasSuffix(e.Text, "a write "+want) }) {
+			t.Errorf("the servers have not responded %s: %v", want, r.violations)
+		}
+	}
+}
+
+func runNewest(t *testing.T, s *subject, servers int, window, lines string) *trial {
 	const text = "-- case.toml --\nversion = 1\nscenario = 'calm'\nseed = 1\nbase = 'noise 1'\nworkload.clients = 3\nworkload.keys = 2\n" +
-		"workload.application = 'native'\ncluster.nodes = 3\nworkload.operation_timeout = '1s'\nworkload.attempt_timeout = '1s'\nrun.liveness_timeouts = 9\nrun.behaviour = %d\nrun.window = '%s'\n-- overrides --\n%s\n"
-	file := must(s.catalogue.ParseSeedFile("a.seed", fmt.Appendf(nil, text, behaviour.Newest, window, lines)))
+		"workload.application = 'native'\ncluster.nodes = %d\nworkload.operation_timeout = '1s'\nworkload.attempt_timeout = '1s'\nrun.liveness_timeouts = 9\nrun.behaviour = %d\nrun.window = '%s'\n-- overrides --\n%s\n"
+	file := must(s.catalogue.ParseSeedFile("a.seed", fmt.Appendf(nil, text, servers, behaviour.Newest, window, lines)))
 	return must(s.run(file.Case, scenarios.RunOptions{Record: true, NoRemarks: true}))
 }
 
@@ -144,7 +165,7 @@ func TestAMinorityAccusesOnlyIfTheOthersWork(t *testing.T) {
 		"a second server is out": {variant: "all-servers", lines: line + "pause n2 #0 = at 3s for 50s"},
 		"a disk hangs":           {variant: "all-servers", lines: line + "stall n2 #0 = at 3s for 50s"},
 	} {
-		if got := signaturesOf(runNewest(t, variantOfClassic(t, folder, c.variant, c.change), "4s", c.lines)); got != c.want {
+		if got := signaturesOf(runNewest(t, variantOfClassic(t, folder, c.variant, c.change), 3, "4s", c.lines)); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
@@ -155,7 +176,7 @@ func TestReplicasMustCatchUp(t *testing.T) {
 	const lines = "inspections = yes\ncrash-at n3 #0 = at 1s for 5s"
 	for variant, want := range map[string]string{"": "", "stuck": "LIVE/replica-behind", "cured-by-a-read": "LIVE/replica-behind"} {
 		for _, change := range []func(*clusterfile.Role){nil, withoutLeads} {
-			if got := signaturesOf(runNewest(t, variantOfClassic(t, folder, variant, change), "2s", lines+"\nformed = yes")); got != want {
+			if got := signaturesOf(runNewest(t, variantOfClassic(t, folder, variant, change), 3, "2s", lines+"\nformed = yes")); got != want {
 				t.Errorf("%q: got %q, want %q", variant, got, want)
 			}
 		}
@@ -165,7 +186,7 @@ func TestReplicasMustCatchUp(t *testing.T) {
 // Such a leader does not know after a restart what is committed, so it stays behind its followers until a client asks it.
 func TestALeaderWithoutAFirstEntryIsNotBehind(t *testing.T) {
 	server := variantOfClassic(t, copyOfClassic(t), "no-first-entry", nil)
-	r := runNewest(t, server, "2s", "formed = yes\ninspections = yes\nelect #1 = at 1999ms k0 times 1 restart same clocks")
+	r := runNewest(t, server, 3, "2s", "formed = yes\ninspections = yes\nelect #1 = at 1999ms k0 times 1 restart same clocks")
 	if r.result.Verdict != scenarios.Pass {
 		t.Errorf("%v: %v", r.result.Verdict, r.violations)
 	}

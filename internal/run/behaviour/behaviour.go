@@ -1,9 +1,9 @@
-// Package behaviour says what the simulator does in a case of real servers or Go tests. A stored case must keep its run when the
+// Package behaviour says what the simulator does in a case of real servers or Go tests. A stored case must keep its finding when the
 // simulator or the search changes, so each case has a version: the option run.behaviour. Older seed files have three other
 // numbers and some lines in its place. [Of] maps all of them to named fields, and no other code compares these numbers.
 //
-// A change that would move stored cases gets a field, which the newest version turns on. If the main branch already writes that
-// version into seed files, raise [Newest] first.
+// A change of the faults that seeds choose gets a field, which the newest version turns on. Any other change gets one only if a
+// stored case loses its finding without it. If a release already writes the newest version, raise [Newest] first.
 package behaviour
 
 import (

@@ -93,6 +93,9 @@ func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
 	}
 	voters := p.votersWith(first)
 	most := min((voters.Len()-1)/2, int(cmp.Or(p.file.MaxDown, clusterfile.MostDown)))
+	if p.hasSeveralGroups(first) { // a group may have fewer members than there are servers
+		most = min(most, 1)
+	}
 	for _, server := range append([]sim.ProcID{first}, p.after(first, voters&^faults.SideOf(first))...)[:most] {
 		if n := p.node(server); !n.role.NoFailover && !n.isSpared() && !p.spares(server, fault) {
 			o.side |= faults.SideOf(server)
@@ -107,6 +110,13 @@ func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
 		p.node(server).CancelRestart()
 	}
 	return o
+}
+
+// hasSeveralGroups reports whether the log or a library has named several Raft groups for the kind of a server.
+func (w *world) hasSeveralGroups(server sim.ProcID) bool {
+	role := w.node(server).role
+	groups := slices.DeleteFunc(slices.Clone(w.setups.groups), func(g groupLeader) bool { return g.cluster != role.RaftCluster() })
+	return role.LogsGroup() || len(groups) > 1
 }
 
 func (p *player) endOutage(o outage) {
@@ -180,6 +190,9 @@ func (p *player) findNoFailover(o outage) {
 	}
 	v := checker.Violation{Property: checker.Liveness, Rule: ruleNoFailover, Against: o.missed.Evidence()}
 	v.Parts.Advice = fmt.Sprintf(". If your system has no failover by design, add %s = false to [[server]] in %s", clusterfile.KeyFailover, p.file.Name())
+	if o.side.Len() > 1 {
+		v.Parts.Advice += ". If it keeps fewer copies of a key than it has servers, set max_down under [faults] instead"
+	}
 	v.Detail = fmt.Sprintf("with only %v %s, the other servers gave no response to %s for %v. The last error was %.200q%s",
 		o.side, how, o.missed.Name(), p.recovery(), o.missed.Reason(), v.Parts.Advice)
 	p.add(v)

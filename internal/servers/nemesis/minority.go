@@ -58,7 +58,7 @@ var minority = Profile{
 func focusOnMinorities() focus {
 	f := focusOnSetups((*planner).planMinorities)
 	f.noLoneFault = true
-	f.shapeLoad = func(_ *Nemesis, load *workload.Config) { load.NoOperators = true }
+	f.shapeLoad = func(_ *Nemesis, load *workload.Config) { load.Plain = true }
 	f.countServers = func(d *Draw) int { return d.serversOf(lineupsWithFailover(d.file)) }
 	return f
 }
