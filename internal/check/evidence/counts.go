@@ -75,6 +75,7 @@ type Counts struct {
 	WatchedLeader uint64 `json:"runs_with_leads,omitempty"`
 	WithoutLeads  uint64 `json:"runs_that_find_the_leader,omitempty"` // those of them without the key leads
 	Leaderless    uint64 `json:"runs_with_leads_false,omitempty"`
+	NoFailover    uint64 `json:"runs_with_failover_false,omitempty"`
 	HadLeader     uint64 `json:"runs_with_leader,omitempty"`
 	LeaderChanges uint64 `json:"leader_changes,omitempty"` // to another server, in the formed cluster
 	// LoggedTerms has each Raft cluster of several servers whose key leads has ${term}, by its first kind of server. It
@@ -223,6 +224,7 @@ func (c *Counts) Add(other *Counts) {
 	c.WatchedLeader += other.WatchedLeader
 	c.WithoutLeads += other.WithoutLeads
 	c.Leaderless += other.Leaderless
+	c.NoFailover += other.NoFailover
 	c.HadLeader += other.HadLeader
 	c.LeaderChanges += other.LeaderChanges
 	c.LoggedTerms.merge(other.LoggedTerms)

@@ -60,6 +60,7 @@ func TestJudge(t *testing.T) {
 		{name: "wrong key leads", runs: 1, change: func(c *Counts) { c.HadLeader, c.LeaderChanges = 0, 0 }, missing: "no-leader"},
 		{name: "no leader found", runs: 1, change: func(c *Counts) { c.WithoutLeads, c.HadLeader = 1, 0 }, missing: "no-leader", off: "term"},
 		{name: "leads = false", runs: 1, change: func(c *Counts) { c.Leaderless, c.WatchedLeader, c.HadLeader = 1, 0, 0 }, off: "leads"},
+		{name: "failover = false", runs: 20, change: func(c *Counts) { c.LeaderChanges, c.NoFailover = 0, 1 }},
 		{name: "one leader", runs: 20, change: func(c *Counts) { c.LeaderChanges = 0 }, thin: "no-failover"},
 		{name: "no term of one kind", runs: 1, change: func(c *Counts) { c.LoggedTerms.Add("store", 0) }, missing: "no-term"},
 		{name: "all terms exempt", runs: enoughRuns, change: func(c *Counts) { c.CheckedTerms = 0 }, missing: "no-term"},

@@ -15,9 +15,15 @@ func (c *Counts) SetupItems() (items []string) {
 
 func (v *Verdict) judgeSetups(c *Counts) {
 	if never, _ := c.SetupsCompleted.names(); len(never) > 0 && c.WithFaults > 0 {
+		help := "they need the right leads and timeout, and clients that ask the leader"
+		if c.NoFailover > 0 {
+			help = "they need a failover"
+		} else if c.WithoutLeads > 0 {
+			help = "set leads, or leads = false if the servers have no leader"
+		}
 		v.Off = append(v.Off, Gap{
 			Name: "setup-incomplete", Text: "setups that were never completed: " + list(never),
-			Help: "they need the right leads and timeout, and clients that ask the leader",
+			Help: help,
 		})
 	}
 }

@@ -110,6 +110,29 @@ func TestTheOthersMustServeWithoutAMinority(t *testing.T) {
 	}
 }
 
+// The setup take-holders would end the series of a server that acknowledges too early.
+func TestNothingEndsTheSeriesOfMinorities(t *testing.T) {
+	enterRoot(t)
+	for name, server := range map[string]*subject{
+		"early acknowledgements":    openBug(t, "reported/selfcount"),
+		"only the first start logs": classicWith(t, noBug, func(f *clusterfile.File) { f.Roles[0].ReadyLog = "recovered entries up to 0" }),
+	} {
+		for _, c := range casesOf(server, "minority", 2) {
+			e := must(server.run(c, scenarios.RunOptions{NoRemarks: true})).result.Evidence
+			if e.SetupsCompleted.Sum() != 4 || e.Followed > 0 {
+				t.Errorf("%s, seed %d: %v of the setups %v", name, c.Seed, e.SetupsCompleted, e.SetupsBegun)
+			}
+		}
+	}
+}
+
+func TestAMinorityWithoutTimeHasNoVerdict(t *testing.T) {
+	r := runNewest(t, variantOfClassic(t, copyOfClassic(t), "all-servers", nil), 3, "4s", "minority-kill #1 = at 1s with n1").result
+	if r.Verdict == scenarios.Pass {
+		t.Errorf("the run passes, with the setups %v", r.Evidence.SetupsCompleted)
+	}
+}
+
 func TestTheOperatorLeavesTheMembersOfSuchARunAlone(t *testing.T) {
 	enterRoot(t)
 	server := openBug(t, "members/none")
@@ -180,6 +203,13 @@ func TestReplicasMustCatchUp(t *testing.T) {
 				t.Errorf("%q: got %q, want %q", variant, got, want)
 			}
 		}
+	}
+}
+
+func TestReplicasWithoutALeaderMayLag(t *testing.T) {
+	server := variantOfClassic(t, copyOfClassic(t), "stuck", func(r *clusterfile.Role) { r.LeadsLog, r.NoLeader = "", true })
+	if got := signaturesOf(runNewest(t, server, 3, "2s", "inspections = yes\ncrash-at n3 #0 = at 1s for 5s\nformed = yes")); got != "" {
+		t.Errorf("got %q", got)
 	}
 }
 

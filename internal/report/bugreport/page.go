@@ -205,7 +205,11 @@ func title(f record.Finding) string {
 		return "An assertion fails: " + f.Mark
 	}
 	if f.Property == checker.Liveness {
-		return strings.TrimSuffix("The cluster does not serve its clients: "+f.Mark, ": ")
+		outage := map[string]string{
+			"no-exit-after-sigterm": "A server does not exit after SIGTERM", "replica-behind": "A replica does not catch up",
+			"no-failover": "The cluster does not serve its clients while a minority is out",
+		}[f.Rule]
+		return strings.TrimSuffix(cmp.Or(outage, "The cluster does not serve its clients")+": "+f.Mark, ": ")
 	}
 	return "Failure: " + cmp.Or(f.Parts.Headline, f.Mark, f.Rule)
 }
@@ -222,6 +226,8 @@ func expected(f record.Finding) string {
 		return "No server panics or exits by itself, and each server can start again from its disk."
 	case "server-not-ready", "no-progress", "no-final-reads":
 		return "After the faults have ended, each server starts, and the cluster responds to requests."
+	case "no-exit-after-sigterm":
+		return "A server that begins to stop after SIGTERM exits, and does not need the kill that ends these steps."
 	case "replica-behind":
 		return "After the faults have ended, each replica catches up with the others."
 	case "quorum-without-answer", "no-failover":

@@ -27,6 +27,7 @@ func (w *world) evidence() evidence.Counts {
 	}
 	c.WithoutLeads = evidence.One(w.needsLeader() && !w.file.LogsLeader())
 	c.Leaderless = evidence.One(c.ManyServers > 0 && !w.file.FindsLeader())
+	c.NoFailover = evidence.One(slices.ContainsFunc(w.servers(), func(n *node) bool { return n.role.NoFailover }))
 	c.WithRace = evidence.One(w.file.Choices[clusterfile.FlagRace] == "true")
 	for _, n := range w.nodes {
 		if n.isClient() {

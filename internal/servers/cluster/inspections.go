@@ -24,7 +24,10 @@ func (w *world) addInspector() *workload.Inspection {
 	how.Covers = func(server sim.ProcID) bool { return w.node(workload.Inspector).asks(w.node(server)) }
 	how.AwaitsReplicas = w.switches.Outages && !w.switches.Control
 	how.IsReady = view{w}.Ready
-	how.IsJoining = func(server sim.ProcID) bool { return w.node(server).rejoins }
+	how.MayLag = func(server sim.ProcID) bool { return w.node(server).rejoins || w.node(server).role.NoLeader }
+	if !w.file.LogsLeader() {
+		how.LagAdvice = ". If these servers have no leader, and only requests repair a replica, add leads = false to [[server]] in " + w.file.Name()
+	}
 	how.Leader = w.onlyLeader
 	if r.Requests != nil {
 		how.Read = r.Inspection.Read

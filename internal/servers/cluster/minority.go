@@ -65,15 +65,33 @@ func (p *player) takeMinorityOut(line sim.Disturbance) bool {
 	return false
 }
 
+func (p *player) countOutage(hasVerdict bool) {
+	p.setups.outages += evidence.One(hasVerdict)
+	p.setups.skipsOutage = p.setups.skipsOutage || !hasVerdict
+}
+
 // awaitWholeCluster reports whether all servers work, and have responded to a read and a write.
 func (p *player) awaitWholeCluster() bool {
 	if p.minorities.isOver || p.hasLastingExcuse() {
 		return false
 	}
 	p.restoreCalm()
-	isWhole := p.wait(p.recovery(), func() bool { return !p.rolling.active && p.workload.Serves() && p.worksWithout(0) })
-	p.minorities.isOver = !isWhole || p.firstUnanswered(0) != nil
+	isWhole := func() bool { return !p.rolling.active && p.workload.Serves() && p.worksWithout(0) }
+	if !p.wait(p.recovery(), isWhole) && !p.isCutShort() {
+		p.presumeReady()
+	}
+	p.minorities.isOver = !isWhole() || p.firstUnanswered(0) != nil
 	return !p.minorities.isOver
+}
+
+// presumeReady is for servers that write the line of the key ready only at their first start. They have had all the time for it.
+func (w *world) presumeReady() {
+	for _, n := range w.servers() {
+		if n.lacksOnlyLine() {
+			n.life.logReady = true
+			n.checkReady()
+		}
+	}
 }
 
 // worksWithout reports whether all servers outside a side are ready, reach each other, and have no excuse.
@@ -203,12 +221,13 @@ func (w *world) addMinorityEvidence(c *evidence.Counts) {
 	if !slices.ContainsFunc(w.servers(), func(n *node) bool { return len(n.raftCluster()) >= clusterfile.FewestWithSpare }) {
 		return
 	}
-	need := evidence.Need{Name: "fault-tolerance", Text: "service while a minority is out", Met: w.setups.outages, Optional: true}
+	need := evidence.Need{Name: "fault-tolerance", Text: "service while a minority is out", Optional: true}
+	need.Met = evidence.One(w.setups.outages > 0 && !w.setups.skipsOutage)
 	switch at := slices.IndexFunc(w.servers(), func(n *node) bool { return n.role.NoFailover }); {
 	case at >= 0:
 		need.Help, need.Met = fmt.Sprintf("the servers %q have %s = false", w.nodes[at].role.Name, clusterfile.KeyFailover), 0
 	case nemesis.TriesMinorities(w.file):
-		need.Help = fmt.Sprintf("one seed in %d checks it", nemesis.MinorityPeriod)
+		need.Help = fmt.Sprintf("one seed in %d checks it, if all servers come back from their faults", nemesis.MinorityPeriod)
 	default:
 		need.Help = "permit kill, power or partition"
 	}

@@ -172,6 +172,7 @@ func addRole(r *clusterfile.Role, t *evidence.Tested) {
 	t.AddPromise(evidence.Rules{"SMS/replicas-differ", "LIVE/replica-behind"}, clusterfile.KeyInspect, levelOf(r.Inspection != nil))
 	t.AddPromise(evidence.Rules{"LIVE/" + ruleNoFailover}, "failover = false", -levelOf(r.NoFailover))
 	t.AddSearch("leads = false", -levelOf(r.NoLeader))
+	t.AddPromise(evidence.Rules{"LIVE/replica-behind"}, "replicas with leads = false", -levelOf(r.NoLeader))
 	t.AddSearch(clusterfile.KeyFormed, levelOf(r.Formed != clusterfile.Formed{}))
 	t.AddPromise(evidence.AllRules(), "restart = false", -levelOf(!r.Restart))
 	t.AddPromise(evidence.AllRules(), "ask", -levelOf(r.Ask != nil))

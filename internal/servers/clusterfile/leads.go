@@ -57,6 +57,9 @@ func (f *File) readLeads(server table, r *Role) {
 		r.NoLeader = true
 		return
 	}
+	if _, isText := server.value(keyLeads.name).(string); isText {
+		keyLeads.fail(server, `must be like { log = "became leader" }, or false without quotes`)
+	}
 	t := keyLeads.read(server)
 	r.LeadsLog = f.readPattern(t, keyLeadsLog)
 	r.LeadsTerm = f.readPattern(t, keyLeadsTerm)

@@ -57,7 +57,7 @@ var minority = Profile{
 
 func focusOnMinorities() focus {
 	f := focusOnSetups((*planner).planMinorities)
-	f.noLoneFault = true
+	f.noLoneFault, f.noTakeHolders = true, true
 	f.shapeLoad = func(_ *Nemesis, load *workload.Config) { load.Plain = true }
 	f.countServers = func(d *Draw) int { return d.serversOf(lineupsWithFailover(d.file)) }
 	return f
@@ -161,7 +161,7 @@ func (f minorityFormat) Parse(text string) (sim.Value, error) {
 		return sim.Value{At: int64(at), N: 1}, nil
 	}
 	side, err := faults.ParseSide(words[3])
-	if err != nil || side.Len() != 1 || side.First() > stage.ClientBase {
+	if err != nil || side.Len() != 1 || stage.NameOf(side.First()) != words[3] || side.First() > stage.ClientBase {
 		return sim.Value{}, wrong
 	}
 	return sim.Value{At: int64(at), N: int64(side.First()) + 1}, nil

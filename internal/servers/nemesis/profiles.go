@@ -57,6 +57,7 @@ type focus struct {
 	noHousekeeping    bool
 	noSplits          bool
 	noLoneFault       bool
+	noTakeHolders     bool
 
 	// These say which parts of the rounds of snapshots.go a run has.
 	hasRounds   bool

@@ -126,7 +126,7 @@ func (ch *replicaCheck) DelaysClients() bool {
 func (ch *replicaCheck) replicas() []sim.ProcID {
 	how := ch.config.Inspection
 	return slices.DeleteFunc(slices.Clone(ch.config.Servers), func(server sim.ProcID) bool {
-		return !how.Covers(server) || ch.gone(server) || how.IsJoining(server)
+		return !how.Covers(server) || ch.gone(server) || how.MayLag(server)
 	})
 }
 
@@ -179,7 +179,8 @@ func (ch *replicaCheck) lagOf(server sim.ProcID, replicas []sim.ProcID) string {
 func (ch *replicaCheck) noteBehind(l lag) {
 	text := fmt.Sprintf("has not caught up %v after all faults ended: it %s", ch.now().Sub(ch.finalAt).Round(time.Second), l.text)
 	ch.note(l.server, kind.Inspected, text, "mark", 1)
-	v := ch.violation(checker.Liveness, replicaBehind, uint64(l.server), stage.NameOf(l.server)+" "+text)
+	v := ch.violation(checker.Liveness, replicaBehind, uint64(l.server), stage.NameOf(l.server)+" "+text+ch.config.Inspection.LagAdvice)
+	v.Parts.Advice = ch.config.Inspection.LagAdvice
 	v.Against = checker.Evidence{Kind: kind.Inspected, Node: v.Node}
 	ch.wait.violation = &v
 }

@@ -36,7 +36,8 @@ type Inspection struct {
 	// With AwaitsReplicas, the final operations wait until the replicas have caught up. That needs the functions below.
 	AwaitsReplicas bool
 	IsReady        func(server sim.ProcID) bool
-	IsJoining      func(server sim.ProcID) bool // it has an empty disk, and may not be a member yet
+	MayLag         func(server sim.ProcID) bool // it may not be a member yet, or no leader owes it entries
+	LagAdvice      string                       // ends the text of that violation
 	Leader         func() sim.ProcID            // 0 unless the servers have reported one leader for all their state
 }
 
