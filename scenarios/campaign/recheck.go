@@ -66,15 +66,17 @@ func RecheckFile(ctx context.Context, c shrink.Config, f *scenarios.SeedFile) (*
 		}
 	}
 	now, err := shrink.Recheck(ctx, c, f.Expect.Similar)
-	if now == nil || !now.HasUnknownPromises() {
+	if now == nil {
 		return now, err
 	}
 	build, _ := c.Catalogue.BuildOf(f.Case) // the runs have reported an error
 	programs, keys, _ := strings.Cut(build, "+")
 	oldPrograms, oldKeys, _ := strings.Cut(f.Expect.Program, "+")
 	scenario, _ := c.Catalogue.Lookup(f.Case.Scenario)
+	system, _ := c.Catalogue.Describe(f.Case.Scenario)
+	now.OtherValues = system.Traits.ReadsEnvironment && programs == oldPrograms && keys != oldKeys
 	switch {
-	case keys == oldKeys:
+	case keys == oldKeys, !now.HasUnknownPromises():
 	case programs == oldPrograms:
 		now.Weaker = []string{"any key, because the programs are the same"}
 	default:

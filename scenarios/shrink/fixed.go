@@ -104,6 +104,8 @@ type Comparison struct {
 	Hidden int
 	// OtherStart says that a fault of the case hits a server while it starts, and that this build starts at another speed.
 	OtherStart bool
+	// OtherValues says that the programs are the same, and that their variables or flags are not.
+	OtherValues bool
 	// Weaker names the subject or the promises of Before.Tested that these runs lack. Promises is the text of their own.
 	Weaker   []string
 	Promises string
@@ -299,7 +301,7 @@ func (c *Comparison) Answer() Answer {
 	switch needed := c.Needed(); {
 	case c.Now.Failed > 0 || c.Fresh.Failed > 0:
 		return StillThere
-	case c.Other != nil, c.IsUndecided(), c.OtherStart, len(c.Idle) > 0, len(c.Weaker) > 0, c.cutShort:
+	case c.Other != nil, c.IsUndecided(), c.OtherStart, c.OtherValues, len(c.Idle) > 0, len(c.Weaker) > 0, c.cutShort:
 	case needed > 0 && c.Now.Runs >= needed:
 		return Fixed
 	}

@@ -151,6 +151,8 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 	case r.Outcome == campaign.PassesNow:
 	case len(s.Weaker) > 0:
 		all = append(all, weakerText(s))
+	case s.OtherValues:
+		all = append(all, "The tests have not changed, but a flag or the value of a variable from --env has. Set the values with which they failed.")
 	case s.IsUndecided():
 		all = append(all, fmt.Sprintf("Inconclusive: %s. In the first, %s.", counted(uint64(s.Undecided), "similar run"), sim.Printable(s.Why)))
 	case s.OtherStart:
