@@ -33,6 +33,9 @@ func TestValuesOfTheEnvironmentStayOutOfFilesAndCommands(t *testing.T) {
 		printed += simrun(t, cli.ExitViolation, "test -count 2 --env MODE=typed --env "+flags)
 	}
 	file := must(filepath.Glob("simrun-out/*.seed"))[0]
+	t.Setenv("PART", secret[:10])
+	printed += simrun(t, cli.ExitViolation, "test -count 1 --out others --env MODE=typed --env LICENSE="+secret[:10]+"! --env OTHER=a-"+secret)
+	printed += simrun(t, cli.ExitViolation, "replay "+must(filepath.Glob("others/*.seed"))[0], "this is the same run")
 	printed += simrun(t, cli.ExitViolation, "replay "+file, "this is the same run")
 	printed += simrun(t, cli.ExitViolation, "replay --explicit lines.seed --env LICENSE="+secret+" "+file, "--env=LICENSE replay")
 	printed += simrun(t, cli.ExitViolation, "report store -v")
@@ -41,7 +44,7 @@ func TestValuesOfTheEnvironmentStayOutOfFilesAndCommands(t *testing.T) {
 	}
 	must(0, os.WriteFile("printed.txt", []byte(printed), 0o644))
 	must(0, filepath.WalkDir(".", func(name string, entry fs.DirEntry, err error) error {
-		if err == nil && !entry.IsDir() && strings.Contains(textOf(name), secret) {
+		if err == nil && !entry.IsDir() && strings.Contains(textOf(name), secret[:10]) {
 			t.Errorf("%s has the value", name)
 		}
 		return err

@@ -188,7 +188,7 @@ func (s *System) Describe() scenarios.Description {
 	}}
 	d.Build, d.Prepare, d.CarryOver, d.Lacks = s.build(), s.prepare, carryOver, s.lacks
 	d.Traits = scenarios.Traits{RunsTests: true, ExplainsHangs: true}
-	d.Traits.ReadsEnvironment = slices.ContainsFunc(s.Flags.Env, func(variable string) bool { return variable == variableName(variable) })
+	d.Traits.ReadsEnvironment = s.Flags.Env != nil
 	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf}
 	return d
 }

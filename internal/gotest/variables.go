@@ -1,23 +1,58 @@
 package gotest
 
-// A variable of Flags.Env that has only a name gets its value from the environment. That value may be a secret. So it goes to
-// the tests and into checksums, but into no file and no printed command.
+// A variable of Flags.Env gets its value from the environment if it has only a name, and a part of it for each ${env:NAME}. That
+// value may be a secret. So it goes to the tests and into checksums, but into no file and no printed command.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
 
-// WithoutInheritedValue returns only the name of a variable whose value is that of the environment, as after --env KEY=$KEY.
+var reference = regexp.MustCompile(`\$\{env:(\w+)\}`)
+
+// shortestSecret keeps words like "true" from being taken for the value of another variable.
+const shortestSecret = 8
+
+// WithoutInheritedValue replaces what a shell has put into a variable. KEY=$KEY becomes KEY, and KEY=a-$TOKEN becomes KEY=a-${env:TOKEN}.
 func WithoutInheritedValue(variable string) string {
 	name, value, _ := strings.Cut(variable, "=")
-	if value != "" && value == os.Getenv(name) {
+	switch {
+	case value == "", reference.MatchString(value):
+		return variable
+	case value == os.Getenv(name):
 		return name
 	}
-	return variable
+	longestFirst := slices.SortedFunc(slices.Values(os.Environ()), func(a, b string) int {
+		return cmp.Or((len(b)-len(variableName(b)))-(len(a)-len(variableName(a))), strings.Compare(a, b))
+	})
+	var pairs []string
+	for _, inherited := range longestFirst {
+		source, text, _ := strings.Cut(inherited, "=")
+		placeholder := "${env:" + source + "}"
+		if len(text) >= shortestSecret && !filepath.IsAbs(text) && reference.FindString(placeholder) == placeholder {
+			pairs = append(pairs, text, placeholder)
+		}
+	}
+	return name + "=" + strings.NewReplacer(pairs...).Replace(value)
+}
+
+// inherited returns the names of the variables that the tests need from the environment.
+func (f *Flags) inherited() (names []string) {
+	for _, variable := range f.Env {
+		if variable == variableName(variable) {
+			names = append(names, variable)
+		}
+		for _, match := range reference.FindAllStringSubmatch(variable, -1) {
+			names = append(names, match[1])
+		}
+	}
+	return names
 }
 
 // checkVariables keeps the last variable of each name.
@@ -37,9 +72,9 @@ func (f *Flags) checkVariables() error {
 
 // CheckEnvironment refuses a variable that has no value. Only a command that makes runs needs them.
 func (f *Flags) CheckEnvironment() error {
-	for _, variable := range f.Env {
-		if _, isSet := os.LookupEnv(variable); !isSet && variable == variableName(variable) {
-			return fmt.Errorf("the tests need the variable %q (--env), which is not set: set it in your shell", variable)
+	for _, name := range f.inherited() {
+		if _, isSet := os.LookupEnv(name); !isSet {
+			return fmt.Errorf("the tests need the variable %q (--env), which is not set: set it in your shell", name)
 		}
 	}
 	return nil
@@ -52,7 +87,11 @@ func (f *Flags) withValues() *Flags {
 	for i, variable := range all.Env {
 		if variable == variableName(variable) {
 			all.Env[i] += "=" + os.Getenv(variable)
+			continue
 		}
+		all.Env[i] = reference.ReplaceAllStringFunc(variable, func(placeholder string) string {
+			return os.Getenv(reference.FindStringSubmatch(placeholder)[1])
+		})
 	}
 	return &all
 }

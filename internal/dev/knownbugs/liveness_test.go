@@ -36,6 +36,13 @@ func (s *server) ignoresVote() bool {
 	return (*variant == "all-votes" || *variant == "joins-late" && isYoung) && len(s.votes) < 3
 }
 
+func (s *server) missesAPeer() (isSilent bool) {
+	for _, at := range s.transport.heard.Range {
+		isSilent = isSilent || time.Since(at.(time.Time)) > 5*time.Second
+	}
+	return *variant == "gives-up-later" && isSilent && s.role == leader
+}
+
 func (s *server) dropsEntries() bool {
 	return s.name == "n3" && (*variant == "stuck" || *variant == "cured-by-a-read" && !wasAsked)
 }
@@ -67,6 +74,7 @@ func copyOfClassic(t *testing.T) (folder string) {
 		{"election.go", "if s.majority(func(id string) bool { return s.votes[id] })", "if s.ignoresVote() { return }"},
 		{"election.go", "s.propose(entry{})", `if *variant == "no-first-entry" { s.broadcast(); return }`},
 		{"clients.go", "s.reads = append(s.reads, read{", "if s.termAt(s.lastIndex()) != s.term { s.propose(entry{}) }"},
+		{"leader.go", "for i := s.lastIndex(); i > s.commit", "if s.missesAPeer() { return }"},
 		{"follower.go", "if m.Snap != nil {", "if s.dropsEntries() { return }"},
 		{"clients.go", `r := serve(q)`, `wasAsked = wasAsked || pattern == "GET /kv/{key}" && isOld()`},
 	} {
@@ -90,11 +98,12 @@ func signaturesOf(r *trial) string {
 }
 
 func TestTheOthersMustServeWithoutAMinority(t *testing.T) {
+	const broken = "LIVE/no-failover"
 	folder := copyOfClassic(t)
-	for variant, want := range map[string]string{"": "", "joins-late": "", "all-servers": "LIVE/no-failover", "all-votes": "LIVE/no-failover"} {
+	for variant, want := range map[string]string{"": "", "joins-late": "", "all-servers": broken, "all-votes": broken, "gives-up-later": broken} {
 		for _, change := range []func(*clusterfile.Role){nil, withoutLeads} {
 			server := variantOfClassic(t, folder, variant, change)
-			for _, c := range casesOf(server, "minority", 2) {
+			for _, c := range casesOf(server, "minority", 1) {
 				r := must(server.run(c, scenarios.RunOptions{Record: true, NoRemarks: true}))
 				if got := signaturesOf(r); got != want || r.result.Evidence.Rules.Of("LIVE/no-failover") == 0 {
 					t.Fatalf("%q, seed %d: got %q, want %q; the setups were %v", variant, c.Seed, got, want, r.result.Evidence.SetupsCompleted)

@@ -5,6 +5,8 @@ package cluster
 //
 // A server can be ready long before it has joined the others or caught up with them. So the first miss of a series is no
 // violation: the minority comes back, the cluster gets a whole recovery, and the setup is repeated.
+//
+// Timers and full queues can stop the others long after they have served. So one outage of a series lasts a whole recovery.
 
 import (
 	"cmp"
@@ -25,6 +27,7 @@ const ruleNoFailover = "no-failover"
 // minorities is the state of these setups in a series.
 type minorities struct {
 	hasRested bool // the cluster has had its whole recovery
+	hasLasted bool // it has served after a long outage
 	isOver    bool // further lines would only wait in vain
 }
 
@@ -52,7 +55,7 @@ func (p *player) takeMinorityOut(line sim.Disturbance) bool {
 		p.endOutage(o)
 		if o.missed == nil || p.minorities.hasRested {
 			const leastTimeouts = 2
-			p.sleep(max(leastTimeouts*p.file.Timeout, min(p.now().Sub(began), p.recovery()/2))) // retries have slowed down meanwhile
+			p.sleep(max(leastTimeouts*p.file.Timeout, min(p.now().Sub(began), p.recovery()))) // retries have slowed down meanwhile
 			return o.served || o.missed != nil
 		}
 		p.say(0, "the cluster gets %v to settle, and then another try", p.recovery())
@@ -150,6 +153,11 @@ func (p *player) endOutage(o outage) {
 func (p *player) demandService(o *outage) {
 	lastFault, starts := p.striking, p.counts.Restarts
 	unanswered := p.firstUnanswered(o.side)
+	if unanswered == nil && !p.minorities.hasLasted {
+		p.writeDuringRecovery(o.side)
+		unanswered = p.firstUnanswered(o.side)
+		p.minorities.hasLasted = unanswered == nil
+	}
 	isUndisturbed := p.striking == lastFault && p.counts.Restarts == starts && p.worksWithout(o.side)
 	switch {
 	case unanswered == nil:
@@ -157,6 +165,16 @@ func (p *player) demandService(o *outage) {
 		p.say(0, "the servers have responded to a read and a write without %v", o.side)
 	case isUndisturbed && unanswered.HasEnded() && !p.isCutShort():
 		o.missed = unanswered
+	}
+}
+
+// writeDuringRecovery lets a recovery pass, with some writes that the servers of a side miss.
+func (p *player) writeDuringRecovery(out faults.Side) {
+	const writes = 10
+	servers := p.askedOutside(out)
+	for i := range writes {
+		p.sleep(p.recovery() / writes)
+		p.send(workload.Request{IsWrite: true, Server: servers[i%len(servers)]})
 	}
 }
 

@@ -59,6 +59,16 @@ func (u *replicaWait) take(server sim.ProcID, states []State, err error) {
 	}
 }
 
+// countShowing counts the servers that show their state. If that is one, the others may just refer to their leader.
+func (u *replicaWait) countShowing() (count int) {
+	for _, s := range u.shown {
+		if s.err == nil {
+			count++
+		}
+	}
+	return count
+}
+
 // newestOfEachPart drops the earlier states, which a server may also show.
 func newestOfEachPart(states []State) []State {
 	states = slices.SortedFunc(slices.Values(states), func(a, b State) int { return cmp.Or(cmp.Compare(a.Part, b.Part), cmp.Compare(b.Position, a.Position)) })
@@ -160,7 +170,7 @@ func (ch *replicaCheck) lagOf(server sim.ProcID, replicas []sim.ProcID) string {
 	switch {
 	case !wasAsked:
 		return "has shown no state"
-	case own.err != nil && slices.ContainsFunc(ch.states.all, func(s sighting) bool { return s.server == server }):
+	case own.err != nil && u.countShowing() > 1 && slices.ContainsFunc(ch.states.all, func(s sighting) bool { return s.server == server }):
 		return fmt.Sprintf("does not show its state (%.200v)", own.err)
 	}
 	for _, s := range own.states {

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"errors"
 	"testing"
 
 	"raftsim/sim"
@@ -24,6 +25,20 @@ func TestOnlyTheNewestStateOfAPartCanLag(t *testing.T) {
 		ch.wait.take(2, c.states, nil)
 		if got := ch.lagOf(2, []sim.ProcID{1, 2}); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestAnErrorIsALagOnlyIfAFollowerShowsItsState(t *testing.T) {
+	refusal := errors.New("not the leader")
+	for second, isLag := range map[error]bool{nil: true, refusal: false} {
+		ch := &replicaCheck{wait: replicaWait{since: 1, shown: map[sim.ProcID]shown{}, goals: map[string]uint64{}}}
+		ch.states.add(sighting{server: 3})
+		ch.wait.take(1, []State{{}}, nil)
+		ch.wait.take(2, nil, second)
+		ch.wait.take(3, nil, refusal)
+		if got := ch.lagOf(3, []sim.ProcID{1, 2, 3}); (got != "") != isLag {
+			t.Errorf("if n2 has the error %v, n3 has the lag %q", second, got)
 		}
 	}
 }
