@@ -20,6 +20,17 @@ func TestAServerThatCannotEndIsNamedByItsWaits(t *testing.T) {
 		"races":    "an endless wait in main.report and " + stop, // it ends in a calm cluster
 		"polls":    "an endless wait in " + stop,
 		"closes":   "an endless wait in " + stop,
+
+		"starts-poller":    "an endless wait in main.poll",
+		"ticks-then-polls": "an endless wait in main.poll",
+		"polls-if-early":   "an endless wait in main.poll",
+
+		// These end at a second signal.
+		"second-beside-send":   "an endless wait in " + stop,
+		"second-beside-poller": "an endless wait in main.poll",
+		"second-if-early":      "an endless wait in " + stop,
+		"forced":               "an endless wait in " + stop,
+		"killed":               "an endless wait in " + stop,
 	} {
 		r := play(t, systemOf(t, "stop:"+how), termN1)
 		if want := "LIVE/" + ruleNoExit + ": " + mark; !slices.Equal(r.findings(), []string{want}) {
@@ -38,6 +49,7 @@ func TestAServerThatCannotEndIsNamedByItsWaits(t *testing.T) {
 func TestAServerMayOutlastItsGraceTime(t *testing.T) {
 	for _, c := range [][]string{
 		{"ignore-term"}, {"stop:ignores"}, {"stop:reloads"}, {"stop:drains"}, {"stop:lingers"}, {"stop:waits-for-peer"},
+		{"stop:rotates"}, {"stop:rotates-once"}, {"stop:second"}, {"stop:second-by-context"},
 		{"stop:needs-peer", "isolate n1 #0 = at 400ms for 5s both"},
 		{"stop:well", "pause n1 #0 = at 400ms for 5s"},
 		{"stop:well", "stall n1 #0 = at 100ms for 5s"},

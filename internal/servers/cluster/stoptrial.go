@@ -44,9 +44,12 @@ type calmKey struct {
 
 // calmStop is what SIGTERM does to a server in a cluster without faults and clients.
 type calmStop struct {
-	usual    dump.Usual // before the signal
-	hasPorts bool       // the same
-	stops    bool       // it exits, closes all its ports, or waits at a new place
+	usual        dump.Usual // before the signal
+	hasPorts     bool       // the same
+	exits        bool
+	listensAgain bool            // a goroutine has taken the signal, and waits for the next one
+	polling      dump.Goroutines // since the signal, and not as a periodic job that a reload has started
+	stops        bool            // it exits, closes all its ports, or waits or polls at a new place
 }
 
 // hangOf returns the violation of a process that cannot end, or nil.
@@ -101,7 +104,8 @@ func (noRules) Deadline(int) {}
 // stopTrial is a further run with one server in view.
 type stopTrial struct {
 	*node
-	err error
+	err     error
+	samples dump.Samples // of that server
 }
 
 // stopInCalm sends SIGTERM to an idle server.
@@ -113,7 +117,7 @@ func (t *stopTrial) stopInCalm(build int) (calm calmStop) {
 	}
 	t.waitFor(w.recovery(), func() bool { return !slices.ContainsFunc(w.servers(), (*node).isAway) })
 	t.endClients()
-	t.waitFor(idle, nil)
+	before := t.watch(idle)
 	var all dump.Goroutines
 	for _, n := range w.servers() {
 		if n.role == t.role {
@@ -127,8 +131,51 @@ func (t *stopTrial) stopInCalm(build int) (calm calmStop) {
 	w.livesOn.life = t.lives
 	t.terminate(0)
 	t.setAlarm()
-	calm.stops = !t.outlives(idle) || calm.hasPorts && t.ports() == nil || calm.usual.Stuck(dump.ReadGoroutines(t.stacksOf(t.node)), idle/2) != nil
+	after := t.watch(idle)
+	calm.exits = !t.outlives(0)
+	if calm.exits || len(after) == 0 {
+		calm.stops = calm.exits
+		return calm
+	}
+	last, hasClosed := after[len(after)-1], calm.hasPorts && t.ports() == nil
+	calm.listensAgain = calm.usual.ListensAgain(last, idle)
+	if hasClosed || after.HasLeft(before) && !calm.listensAgain {
+		calm.polling = calm.usual.Polling(after)
+	}
+	calm.stops = hasClosed || calm.usual.Stuck(last, idle/2) != nil || len(calm.polling) > 0
 	return calm
+}
+
+// watch lets some time pass, and returns the samples of that time. It ends with a process that has got SIGTERM.
+func (t *stopTrial) watch(length time.Duration) dump.Samples {
+	const count = 4
+	t.samples = nil
+	for range count {
+		if t.world.livesOn.life == 0 {
+			t.waitFor(length/count, nil)
+			t.sample()
+		} else if !t.outlivesInView(length / count) {
+			break
+		}
+	}
+	return t.samples
+}
+
+// sample adds to the samples, and returns the stacks.
+func (t *stopTrial) sample() string {
+	stacks := t.stacksOf(t.node)
+	if all := dump.ReadGoroutines(stacks); len(all) > 0 {
+		t.samples = append(t.samples, all)
+	}
+	return stacks
+}
+
+// outlivesInView is outlives with a sample at its end.
+func (t *stopTrial) outlivesInView(length time.Duration) bool {
+	if t.outlives(length) {
+		t.sample()
+	}
+	return t.outlives(0)
 }
 
 // awaitExit takes away one reason to wait after the other: the faults, the clients and old connections, the peers, and long timers.
@@ -142,7 +189,7 @@ func (t *stopTrial) awaitExit(calm *calmStop, hasOutage bool) *checker.Violation
 	t.reset(nemesis.ResetClients)
 	t.reset(nemesis.ResetServers)
 	withoutClients := t.now()
-	if !t.outlives(w.recovery()) {
+	if !t.outlivesInView(w.recovery()) {
 		return nil
 	}
 	peers := slices.DeleteFunc(slices.Clone(w.servers()), func(n *node) bool { return n == t.node || n.retired })
@@ -152,16 +199,16 @@ func (t *stopTrial) awaitExit(calm *calmStop, hasOutage bool) *checker.Violation
 			n.endForGood()
 		}
 	}
-	if !t.outlives(w.recovery()) {
+	if !t.outlivesInView(w.recovery()) {
 		return nil
 	}
 	for range skips {
 		t.clock.Step(w.stage.Kernel.Now(), int64(skipLength))
 		t.setAlarm()
-		t.outlives(w.file.Timeout)
+		t.outlivesInView(w.file.Timeout)
 	}
 	t.outlives(grace(w.file))
-	stacks := t.stacksOf(t.node)
+	stacks := t.sample()
 	if !t.outlives(0) {
 		return nil
 	}
@@ -188,11 +235,7 @@ func (t *stopTrial) hangAtLock(wait lockWait, stacks string) *checker.Violation 
 func (t *stopTrial) hangAtWait(calm *calmStop, stacks string) *checker.Violation {
 	const mostNamed = 2
 	all := dump.ReadGoroutines(stacks)
-	stuck := calm.usual.Stuck(all, skipped)
-	if stuck == nil && calm.hasPorts && t.ports() == nil && !t.endsAtSecondSignal() {
-		stuck = slices.DeleteFunc(slices.Clone(all), func(g *dump.Goroutine) bool { return !g.Stack.WaitsInOwnCode() })
-		stuck = stuck[:min(len(stuck), 1)]
-	}
+	stuck := t.culprits(calm, all)
 	if len(stuck) == 0 {
 		return nil
 	}
@@ -208,7 +251,34 @@ func (t *stopTrial) hangAtWait(calm *calmStop, stacks string) *checker.Violation
 	return t.hang(names.EndlessWait(sites), "is stuck: "+all.Explain(slices.Concat(named, stuck)...), stacks)
 }
 
-// endsAtSecondSignal is true for a server that only closes its ports at the first SIGTERM.
+// culprits returns the goroutines that keep a server from its end. It returns none for a server that only drains at the first
+// SIGTERM. Many others force an exit at the second one, so that alone excuses only the goroutine that waits for it.
+func (t *stopTrial) culprits(calm *calmStop, all dump.Goroutines) dump.Goroutines {
+	stuck, hasClosed, process := calm.usual.Stuck(all, skipped), calm.hasPorts && t.ports() == nil, t.life.process
+	polling := slices.DeleteFunc(calm.usual.Polling(t.samples), func(g *dump.Goroutine) bool {
+		return slices.ContainsFunc(stuck, g.IsAt) || !calm.exits && !slices.ContainsFunc(calm.polling, g.IsAt)
+	})
+	ends := len(stuck) <= 1 && t.endsAtSecondSignal()
+	handles := ends && !calm.exits && process.Exit().Signal == 0
+	if handles { // the old goroutines of a drained server may call its peers for ever
+		polling = slices.DeleteFunc(polling, func(g *dump.Goroutine) bool { return !calm.usual.IsNew(g) })
+	}
+	if suspects := slices.Concat(stuck, polling); handles && len(suspects) == 1 {
+		g, exit := suspects[0], process.ExitStack()
+		if exit != nil && g.Runs(exit.Functions()) || g.State == "select" && !calm.listensAgain {
+			return nil
+		}
+	}
+	switch {
+	case len(polling) > 0 && (stuck == nil || handles && stuck[0].State == "select"): // that one waits for the signal
+		return polling[:1]
+	case stuck == nil && hasClosed && !ends:
+		stuck = slices.DeleteFunc(slices.Clone(all), func(g *dump.Goroutine) bool { return !g.Stack.WaitsInOwnCode() })
+		return stuck[:min(len(stuck), 1)]
+	}
+	return stuck
+}
+
 func (t *stopTrial) endsAtSecondSignal() bool {
 	t.life.process.Signal(native.SIGTERM)
 	t.setAlarm()

@@ -1,9 +1,12 @@
 package main
 
 import (
+	"context"
 	"io"
 	"net"
 	"os"
+	"os/signal"
+	"syscall"
 	"time"
 )
 
@@ -52,6 +55,62 @@ func (s *store) stopAtSignal(how string, signals chan os.Signal, listener net.Li
 		for <-signals; ; {
 			time.Sleep(100 * time.Millisecond)
 		}
+	case "starts-poller":
+		ctx, _ := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+		context.AfterFunc(ctx, poll)
+		<-done
+	case "ticks-then-polls":
+		for len(signals) == 0 {
+			time.Sleep(100 * time.Millisecond)
+		}
+		poll()
+	case "polls-if-early":
+		<-signals
+		if time.Since(startedAt) > 800*time.Millisecond {
+			return
+		}
+		go poll()
+		select {}
+	case "rotates":
+		for range signals {
+			go poll()
+		}
+	case "rotates-once":
+		<-signals
+		go poll()
+		for range signals {
+		}
+	case "second", "second-beside-send", "second-beside-poller", "second-if-early":
+		<-signals
+		switch {
+		case how == "second-beside-send":
+			go report(make(chan int))
+		case how == "second-beside-poller":
+			go poll()
+		case how == "second-if-early" && time.Since(startedAt) > 800*time.Millisecond:
+			return
+		}
+		select {
+		case <-signals:
+		case <-done:
+		}
+		return
+	case "second-by-context":
+		<-signals
+		ctx, _ := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+		<-ctx.Done()
+		os.Exit(0)
+	case "forced", "killed":
+		<-signals
+		if how == "killed" {
+			signal.Stop(signals)
+		} else {
+			go func() { <-signals; os.Exit(1) }()
+		}
+		select {
+		case <-quit:
+		case <-done:
+		}
 	default:
 		<-signals
 	}
@@ -71,6 +130,12 @@ func (s *store) work(how string, quit, done chan struct{}) {
 	}
 	if how != "forgets" {
 		close(done)
+	}
+}
+
+func poll() {
+	for {
+		time.Sleep(50 * time.Millisecond)
 	}
 }
 
