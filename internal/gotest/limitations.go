@@ -65,6 +65,7 @@ func (w *world) setUpKernel(a *native.Alone) {
 	a.AIO = w.config.Behaviour.AIO
 	a.ExactSyncs = w.config.Behaviour.ExactSyncs
 	a.Capabilities = w.config.Behaviour.Capabilities
+	a.IgnoresCalls = !w.config.Behaviour.RefusesCalls
 	a.CopiesStrings = w.config.Behaviour.CopiesStrings
 	a.RevisedSockets, a.Limited = w.config.Behaviour.RevisedSockets, w.noteLimitation
 	if w.flags.User {

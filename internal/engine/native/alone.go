@@ -38,6 +38,7 @@ type Alone struct {
 	AIO            bool       // see Config
 	Capabilities   bool       // see Config
 	ReservesMuch   bool       // see Config
+	IgnoresCalls   bool       // see Config
 	ExactSyncs     bool       // see Config
 	CopiesStrings  bool       // see Config
 	KnowsPackages  bool       // see Config
@@ -262,7 +263,7 @@ func (m *loneMachine) assemble(a Alone) error {
 		Args: append([]string{lonePath}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: cmp.Or(a.Hostname, "n1"),
 		Seed: a.Seed, Shuffle: true, Processors: a.Processors, Patience: a.Patience, Scheduler: a.Scheduler, Watcher: a.Watcher, Race: a.Race, Debug: a.Debug, Stop: a.Stop, Digest: k.Digest(),
 		Observer: a.Observer, KnowsPackages: a.KnowsPackages, AIO: a.AIO, ExactSyncs: a.ExactSyncs, Capabilities: a.Capabilities,
-		ReservesMuch: a.ReservesMuch, CopiesStrings: a.CopiesStrings,
+		ReservesMuch: a.ReservesMuch, CopiesStrings: a.CopiesStrings, IgnoresCalls: a.IgnoresCalls,
 		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), a.date() + int64(k.Now()) },
 		Output: func(b []byte) { m.write(a.Output, b) }, ErrorOutput: a.ErrorOutput, Limited: a.Limited, Memory: a.Memory,
 		Files: files.New(files.Config{

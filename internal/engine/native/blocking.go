@@ -119,8 +119,14 @@ func (p *Process) nextTimeout() int64 {
 
 // beginCall and endCall surround each attempt of a call.
 func (p *Process) beginCall(c *call) {
+	if c.Number == sysConnect {
+		p.noteSyslog(c)
+	}
 	if p.config.Threads != nil {
 		p.watchThread(c)
+	}
+	if p.last.refusal.name != "" {
+		p.followRefusal(c)
 	}
 	if c.Predicted == 0 {
 		p.thread = p.callingThread()

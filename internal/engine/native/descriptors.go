@@ -25,6 +25,7 @@ type open struct {
 	full           bool    // a goroutine may wait to write
 	stale, changed bool    // it is in the list of that name
 	connecting     bool    // a connect that blocks is under way
+	isSyslog       bool    // it has asked for a connection to the system log
 	isProbe        bool    // see takeNoTime
 	blocked        []int64 // callers that wait for a change
 	interests      []*interest
@@ -185,7 +186,7 @@ func (p *Process) fcntl(c *call, o *open) int64 {
 		}
 		return pipeSize(o, command == setPipeSize && c.int(2) > sockets.PipeCapacity)
 	case setFlags:
-		if c.int(2)&async != 0 {
+		if c.int(2)&async != 0 && (p.thread != nil || !p.config.IgnoresCalls) {
 			return p.lackPart(c, "with O_ASYNC")
 		}
 		o.setFlags(o.flags&^settable | c.int(2)&settable)

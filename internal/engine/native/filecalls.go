@@ -316,7 +316,7 @@ func (p *Process) addWatch(c *call, n *files.Notifier) int64 {
 		return failure(errno)
 	}
 	const allEvents, opensAndReads = 0xfff, 0x31 // IN_ACCESS, IN_CLOSE_NOWRITE, IN_OPEN
-	if events := c.Args[2] & allEvents; events != 0 && events&^opensAndReads == 0 {
+	if events := c.Args[2] & allEvents; events != 0 && events&^opensAndReads == 0 && !p.config.IgnoresCalls {
 		return failure(linux.EOPNOTSUPP)
 	}
 	if end, _ := p.resolve(at, true); p.inImage(end.path) != nil {

@@ -17,6 +17,8 @@ type lastCalls struct {
 	readAt  int64
 	exit    *Stack
 	fault   Fault
+	refusal lastRefusal
+	ender   runner
 	writing []byte // see noteWrite: the stack of the current call
 
 	addresses []byte // the last result of stackOf

@@ -123,7 +123,7 @@ func (p *Process) mapFile(c *call) int64 {
 		return failure(linux.ENOMEM)
 	case c.Args[3]&(low|fixed) == low && arch == &amd64 && p.revised():
 		return p.lackPart(c, "with MAP_32BIT")
-	case c.Args[3]&(validate|synchronous) == validate|synchronous: // only persistent memory has it
+	case c.Args[3]&(validate|synchronous) == validate|synchronous && !p.config.IgnoresCalls: // only persistent memory has it
 		return failure(linux.EOPNOTSUPP)
 	case c.Args[4] > abi.SimFirstSegment && !p.isGoProgram():
 		return p.config.member.attach(c)
@@ -134,7 +134,7 @@ func (p *Process) mapFile(c *call) int64 {
 			p.noteCode(c, f.Node)
 			return f.mapAt(m)
 		}
-		if o.Stat().Mode&linux.ModeType == linux.ModeDevice {
+		if o.Stat().Mode&linux.ModeType == linux.ModeDevice && !p.config.IgnoresCalls {
 			return p.refuse(c, linux.ENODEV)
 		}
 		return failure(linux.ENODEV)

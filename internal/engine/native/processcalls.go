@@ -49,6 +49,9 @@ func onProcess(argument int, serve func(p *Process, c *call, target *Process) in
 		if target := p.processWithID(c.int(argument)); target != nil {
 			return serve(p, c, target)
 		}
+		if p.config.IgnoresCalls {
+			return serve(p, c, p)
+		}
 		return failure(linux.ESRCH)
 	}
 }
@@ -276,8 +279,14 @@ func (p *Process) closeRange(c *call) int64 {
 	return 0
 }
 
-// ofContainer is the set of capabilities that root has: those of a container without CAP_CHOWN, CAP_SETGID and CAP_SETUID.
-const ofContainer = 0xa804253a
+// capabilitiesOfRoot returns those of a container, but CAP_CHOWN, CAP_SETGID and CAP_SETUID only if their calls succeed.
+func (p *Process) capabilitiesOfRoot() uint64 {
+	const ofContainer, forOtherUsers = 0xa80425fb, 0xc1
+	if p.config.IgnoresCalls {
+		return ofContainer
+	}
+	return ofContainer &^ forOtherUsers
+}
 
 // askAboutCapability serves the options of prctl(2) with which libcap reads capabilities.
 func (p *Process) askAboutCapability(c *call) (result int64, isAbout bool) {
@@ -287,7 +296,7 @@ func (p *Process) askAboutCapability(c *call) (result int64, isAbout bool) {
 	case option == readBound && uint64(c.Args[1]) > lastCapability:
 		return failure(linux.EINVAL), true
 	case option == readBound:
-		return int64(ofContainer) >> c.Args[1] & 1, true
+		return int64(p.capabilitiesOfRoot()) >> c.Args[1] & 1, true
 	case option == getSecureBits, option == ambient && c.Args[1] == isSet:
 		return 0, true
 	}
@@ -302,7 +311,7 @@ func (p *Process) capabilities(c *call) int64 {
 	}
 	var sets [6 * 4]byte // the effective, permitted and inheritable set; first their lower halves
 	if p.user() == linux.Root {
-		le.PutUint64(sets[:], ofContainer<<32|ofContainer)
+		le.PutUint64(sets[:], p.capabilitiesOfRoot()<<32|p.capabilitiesOfRoot())
 	}
 	switch version := le.Uint32(p.fetch(c.Args[0], 4)); {
 	case version == oldest:

@@ -77,8 +77,12 @@ func isLaterCall(c *call) bool {
 	return nameOf(c.Number) == "capget" || nameOf(c.Number) == "close_range"
 }
 
-// refuse lets a call fail because the simulator lacks its effect.
+// refuse lets a call fail because the simulator lacks its effect. With Config.IgnoresCalls, it returns 0.
 func (p *Process) refuse(c *call, errno linux.Errno) int64 {
+	if p.config.IgnoresCalls {
+		p.config.Limited.Note(linux.IgnoredCall, nameOf(c.Number))
+		return 0
+	}
 	p.config.Limited.Note(linux.RefusedCall, nameOf(c.Number))
 	p.addRefusal(nameOf(c.Number))
 	return failure(errno)
@@ -88,6 +92,7 @@ func (p *Process) addRefusal(name string) {
 	if p.config.Refused != nil {
 		p.config.Refused(name)
 	}
+	p.beginRefusal(name)
 	now := p.now
 	p = p.first()
 	p.refusals.add(name)

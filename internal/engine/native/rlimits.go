@@ -21,7 +21,7 @@ func (p *Process) limit(c *call, target *Process, resource int, wanted, old int6
 			return failure(linux.EINVAL)
 		case resource == system.OpenFiles && l.Hard > system.MostOpenFiles, l.Hard > former.Hard && p.user() != linux.Root:
 			return failure(linux.EPERM)
-		case l.Soft < former.Soft && p.cannotEnforce(resource):
+		case l.Soft < former.Soft && p.cannotEnforce(resource, l.Soft) && !p.config.IgnoresCalls:
 			return p.refuse(c, linux.EPERM)
 		}
 		if resource != system.OpenFiles && l.Soft < former.Soft {
@@ -32,10 +32,13 @@ func (p *Process) limit(c *call, target *Process, resource int, wanted, old int6
 	return p.putWords(old, int64(former.Soft), int64(former.Hard))
 }
 
-// cannotEnforce reports whether a lower limit makes calls fail on Linux, but not here.
-func (p *Process) cannotEnforce(resource int) bool {
+// cannotEnforce reports whether a lower limit makes calls fail on Linux, but not here. No process gets beyond Config.Memory.
+func (p *Process) cannotEnforce(resource int, limit uint64) bool {
 	const fileSize, data, processes, addresses = 1, 2, 6, 9
-	return resource == fileSize || resource == data || resource == addresses || resource == processes && p.user() != linux.Root
+	if resource == data || resource == addresses {
+		return limit < uint64(p.config.Memory)
+	}
+	return resource == fileSize || resource == processes && p.user() != linux.Root
 }
 
 // maxDescriptors returns the lowest number that a new descriptor cannot have.

@@ -44,6 +44,10 @@ func (p *Process) takeNoTime(c *call) {
 }
 
 func (p *Process) setOption(c *call, o *open) int64 {
+	const levelSocket, zeroCopy = 1, 60
+	if p.config.IgnoresCalls && c.int(1) == levelSocket && c.int(2) == zeroCopy {
+		return p.refuse(c, linux.ENOPROTOOPT)
+	}
 	errno := o.socket.SetOption(c.int(1), c.int(2), c.in[0])
 	if errno == 0 && sockets.IsOnlyIPv6(c.int(1), c.int(2)) {
 		p.takeNoTime(c)

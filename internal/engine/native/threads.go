@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/engine/symbols"
 )
 
-// ThreadWatcher hears of the threads of a binary. It can ask Process.Caller which thread acts.
+// ThreadWatcher hears of the threads of a binary, or of the goroutines of a Go program. It can ask Process.Caller which thread acts.
 type ThreadWatcher interface {
 	UsesSocket()
 	Ends()
@@ -31,7 +31,7 @@ func (p *Process) watchThread(c *call) {
 	const read, writev, accept, accept4 = 0, 20, 43, 288
 	switch c.Number {
 	case read, sysWrite, sysReadv, writev, sysConnect, accept, accept4, sysSendto, sysRecvfrom, sysSendmsg, sysRecvmsg:
-		if o := p.open(c.int(0)); o != nil && o.socket != nil {
+		if o := p.open(c.int(0)); o != nil && o.socket != nil && !o.isSyslog {
 			p.config.Threads.UsesSocket()
 		}
 	case abi.SimThreadEnds:

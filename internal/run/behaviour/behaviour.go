@@ -62,6 +62,7 @@ type Behaviour struct {
 	CopiesStrings    bool // see native.Config
 	Capabilities     bool // see native.Config
 	ReservesMuch     bool // see native.Config
+	RefusesCalls     bool // a call fails if the simulator lacks its effect; see native.Config.IgnoresCalls
 	EnvOfContainer   bool // a binary has a PATH, and no variable twice
 	KnowsUnlisted    bool // a vendored package counts even if vendor/modules.txt lacks it
 
@@ -78,6 +79,7 @@ type Behaviour struct {
 	EndsAtOnce      bool // a run can end after any turn of a process, and not only at a look of the referee
 	EndsHangs       bool // without -timeout, a Go test that hangs beside other goroutines fails after ten minutes
 	FaultsEndWork   bool // the work of a process that a fault has ended does not count as endless
+	AcceptsPanics   bool // a goroutine may panic right after its own error of the disk
 	ReadErrorsEnd   bool // the read errors of disks end with the faults
 
 	// The search.
@@ -138,6 +140,8 @@ func Of(k Keys) Behaviour {
 		Setups:           k.Version >= 8,
 		Outages:          k.Version >= 10,
 		HarshProcesses:   k.Version >= 10,
+		RefusesCalls:     k.Version >= 10,
+		AcceptsPanics:    k.Version >= 10,
 		Capabilities:     k.Version >= 9,
 		EnvOfContainer:   k.Version >= 9,
 		FaultsEndWork:    k.Version >= 9,

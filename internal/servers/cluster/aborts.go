@@ -1,17 +1,32 @@
 package cluster
 
 // Many servers abort on purpose after an error of their disk. The kernel knows which thread got the error, and which one sent
-// SIGABRT. If that is one thread, and it has only logged in between, the error is the cause. For any other abort, the user says
-// with may_exit whether that is the plan.
+// SIGABRT, ran into a trap or panicked. If that is one thread, and it has only logged in between, the error is the cause. For any
+// other abort, the user says with may_exit whether that is the plan.
 
 import (
 	"bytes"
 	"fmt"
+	"strings"
+	"time"
 
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/nemesis"
 )
+
+// watchGoroutines is watchThreads for a server in Go. The kernel does not see a goroutine take other work from a channel, so its pause is short.
+func (n *node) watchGoroutines(l *life, c *native.Config) {
+	l.reactions = &threads{node: n, living: map[int64]*thread{}, pause: int64(5 * time.Millisecond)}
+	c.Threads = l.reactions
+	c.FileWritten = func(name string, b []byte) {
+		if n.up() && len(b) > 0 && l.trouble.now(n) < l.reactions.errorUntil {
+			l.reactions.noteWrite(name, b)
+		}
+		n.fileWritten(l, name, b)
+	}
+}
 
 // GetsDiskError implements native.ThreadWatcher.
 func (ts *threads) GetsDiskError(id int64) {
@@ -25,7 +40,8 @@ func (ts *threads) GetsDiskError(id int64) {
 	}
 	ts.errorUntil = ts.node.life.trouble.limit(ts.node)
 	t := ts.withID(id)
-	t.errorUntil, t.reactsUntil = ts.errorUntil, ts.now()+burstGap
+	t.errorUntil, t.reactsUntil = ts.errorUntil, ts.now()+ts.pause
+	t.goroutine = ts.node.life.process.GoroutineID(id)
 }
 
 // noteWrite takes a write of the current thread to a file, or with "" to its output.
@@ -35,25 +51,43 @@ func (ts *threads) noteWrite(file string, text []byte) {
 	if !isLog {
 		t.reactsUntil = 0
 	} else if ts.now() < t.reactsUntil {
-		t.reactsUntil = ts.now() + burstGap
+		t.reactsUntil = ts.now() + ts.pause
 	}
 }
 
 // survivesChange implements files.Config.Moment. A logger may create, write and sync its file, but a new name is other work.
 func (n *node) survivesChange(op files.Op) bool {
-	if n.up() && n.life.threads != nil && op == files.OpRename {
-		n.life.threads.current().reactsUntil = 0
+	if n.up() && n.life.reactions != nil && op == files.OpRename {
+		n.life.reactions.current().reactsUntil = 0
 	}
 	return n.survives(nemesis.Moment(op))
 }
 
 // abortsAtError reports whether the aborting thread has just got an error of the disk, and has only logged since.
 func (n *node) abortsAtError(e ending) bool {
-	ts := n.life.threads
-	if ts == nil || ts.aborter == nil || !e.bySignal {
+	ts := n.life.reactions
+	if ts == nil || e.panic == nil {
 		return false
 	}
-	return ts.aborter.abortsAtError && n.life.trouble.awake < ts.aborter.errorUntil
+	if e.bySignal {
+		return n.trapsAtError(e) || ts.aborter != nil && ts.aborter.abortsAtError && n.life.trouble.awake < ts.aborter.errorUntil
+	}
+	for _, t := range ts.living {
+		if t.goroutine != 0 && ts.now() < t.reactsUntil && strings.HasPrefix(e.stack, fmt.Sprint("goroutine ", t.goroutine, " ")) {
+			return true
+		}
+	}
+	return false
+}
+
+// trapsAtError is abortsAtError for __builtin_trap, which gives one of two signals. Anywhere else, those are runtime errors.
+func (n *node) trapsAtError(e ending) bool {
+	ts := n.life.reactions
+	if ts == nil || !e.bySignal || e.panic.Root() != "SIGILL" && e.panic.Root() != "SIGTRAP" {
+		return false
+	}
+	t := ts.living[e.ender]
+	return t != nil && ts.now() < t.reactsUntil
 }
 
 // Aborts implements native.ThreadWatcher.

@@ -26,6 +26,7 @@ type ending struct {
 	panic            *logs.Panic   // nil if no panic has led to it
 	cause            *logs.Cause   // of an exit without a panic; may be nil
 	bySignal         bool          // C code has crashed or aborted
+	ender            int64         // see native.Process.Ender
 	mayBeByLibc      bool          // an abort whose caller is unknown
 	isForeign        bool          // the panic is not one of Go
 	caught           []logs.Report // the traces of a binary that may have led to it
@@ -42,6 +43,7 @@ const linesOfAnExit = 10
 func (n *node) ending(p *native.Process, exit native.Exit) ending {
 	fault := p.HandledFault()
 	e := n.endingByFault(p, exit, fault)
+	e.ender = p.Ender()
 	if message := n.life.output.beforeAbort; message != nil && !p.IsChild() && cmp.Or(fault.Signal, exit.Signal) == native.SIGABRT {
 		e.addMessage(message)
 	}

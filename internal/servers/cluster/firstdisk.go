@@ -54,6 +54,7 @@ func (n *node) runAlone(s *clusterfile.Step) error {
 		Limit: s.Timeout, Patience: w.system.patience, Output: &output, ErrorOutput: output.addError, RevisedSockets: w.switches.RevisedSockets,
 		EvenPorts: w.switches.EvenPorts, AIO: w.switches.AIO, ExactSyncs: w.switches.ExactSyncs,
 		Capabilities: w.switches.Capabilities, ReservesMuch: w.switches.ReservesMuch, CopiesStrings: w.switches.CopiesStrings,
+		IgnoresCalls: !w.switches.RefusesCalls,
 	}
 	alone.User, alone.UserName, alone.Homes = n.user(), n.role.User, n.homes()
 	for _, f := range n.ownFiles() {

@@ -28,6 +28,7 @@ type threads struct {
 	traceUntil int64
 	errorUntil int64 // an error of the disk is recent until then
 	aborter    *thread
+	pause      int64 // the longest one between an error and the abort that it explains
 }
 
 type thread struct {
@@ -40,7 +41,8 @@ type thread struct {
 
 	// reactsUntil is when a pause has separated the thread from its last error of the disk. Other work than logging sets it to 0.
 	reactsUntil   int64
-	abortsAtError bool // it has sent SIGABRT before that time
+	abortsAtError bool   // it has sent SIGABRT before that time
+	goroutine     uint64 // that has got the error, in a Go program
 }
 
 // burst is what a thread has written to one file without a pause, and without using a socket in between.
@@ -56,8 +58,8 @@ type burst struct {
 const burstGap = int64(50 * time.Millisecond)
 
 func (n *node) watchThreads(l *life, c *native.Config) {
-	l.threads = &threads{node: n, living: map[int64]*thread{}}
-	c.Threads = l.threads
+	l.threads = &threads{node: n, living: map[int64]*thread{}, pause: burstGap}
+	c.Threads, l.reactions = l.threads, l.threads
 	c.Output = func(b []byte) {
 		l.threads.written("", b)
 		n.written(l, b)
@@ -82,7 +84,7 @@ func (ts *threads) withID(id int64) *thread {
 func (ts *threads) UsesSocket() {
 	t := ts.current()
 	t.socketCalls++
-	t.sinceError, t.errorUntil = nil, 0 // it has gone on after the error
+	t.sinceError, t.errorUntil, t.reactsUntil = nil, 0, 0 // it has gone on after the error
 }
 
 func (ts *threads) Ends() {

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"raftsim/internal/check/names"
+	"raftsim/internal/run/behaviour"
+	"raftsim/scenarios"
 )
 
 // failInC runs the function fail of the server in C. key is a further line of [[server]].
@@ -72,15 +74,76 @@ func TestABinaryThatCannotEnd(t *testing.T) {
 
 func TestAThreadMayAbortAtItsOwnDiskError(t *testing.T) {
 	const text = "FATAL fsync failed, errno=5\n"
-	for _, c := range [][2]string{{"aborts", text}, {"aborts", ""}, {"asserts", ""}, {"reports-aborts", text}, {"hides-aborts", text}} {
+	for _, c := range [][2]string{{"aborts", text}, {"aborts", ""}, {"asserts", ""}, {"reports-aborts", text}, {"hides-aborts", text},
+		{"syslogs-aborts", text}, {"traps", ""}} {
 		failInC(t, "unsynced-"+c[0], c[1], "").ends(t, "", "")
 	}
 	failInC(t, "full-aborts", "cannot write\n", "").ends(t, "", "")
-	for _, how := range []string{"sleeps-aborts", "stores-aborts", "renames-asserts", "goes-on", "other-aborts", "frees", "faults"} {
+	for _, how := range []string{"sleeps-aborts", "stores-aborts", "renames-asserts", "goes-on", "other-aborts", "frees", "faults",
+		"sleeps-traps", "other-traps"} {
 		if r := failInC(t, "unsynced-"+how, text, ""); r.Signature != "CRASH/program-ended" {
 			t.Errorf("%s: %v, %q", how, r.Violations, r.Undecided)
 		}
 	}
+}
+
+// playNewest is play with the newest behaviour.
+func playNewest(t *testing.T, s *System, lines ...string) trial {
+	t.Helper()
+	cat := catalogueOf(t, s)
+	text := strings.Replace(seedFile(s, 1500*ms, lines...), "[run]\n", fmt.Sprintf("[run]\nbehaviour = %d\n", behaviour.Newest), 1)
+	file, err := cat.ParseSeedFile("test.seed", []byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	rec, res, err := scenarios.NewRunner(cat).Record(file.Case, nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return trial{res, rec}
+}
+
+func TestAGoroutineMayPanicAtItsOwnDiskError(t *testing.T) {
+	const failedSync = "sync-fails n1 #4 = yes"
+	for mistakes, signature := range map[string]string{
+		"log=errno_5 at-error:panic=stops": "",
+		"wait=10ms at-error:panic=stops":   "CRASH/program-ended",
+		"panic-elsewhere=stops":            "CRASH/program-ended",
+		"nil-map":                          "CRASH/program-ended",
+
+		"to-file=table at-error:log=x at-error:panic=stops": "CRASH/program-ended",
+	} {
+		if r := playNewest(t, systemOf(t, "at-error:"+mistakes), failedSync); r.Signature != signature || r.Undecided != "" {
+			t.Errorf("%s: %v, %q", mistakes, r.Violations, r.Undecided)
+		}
+	}
+}
+
+func TestAnExitAtARefusedCallIsNoViolation(t *testing.T) {
+	inC := func(how, text string) *System {
+		return serverInC(t, `["sync"]`, fmt.Sprintf("['sync', %q, %q]", how, text))
+	}
+	inGo := func(mistakes string) *System { return systemOf(t, "later:setuid later:"+mistakes) }
+	for i, s := range []*System{inC("drops-syslogs-exits", "no user\n"), inC("drops-aborts", ""), inGo("log=no_user later:exit"), inGo("panic=no_user")} {
+		if r := playNewest(t, s); r.Signature != "" || !strings.Contains(r.Undecided, "setuid") || !strings.Contains(r.Undecided, "key user") {
+			t.Errorf("%d: %v, %q", i, r.Violations, r.Undecided)
+		}
+	}
+	for i, s := range []*System{
+		inC("drops-looks-exits", ""), inC("drops-sleeps-exits", ""), inC("drops-other-aborts", ""), inC("drops-traps", ""),
+		inGo("panic-elsewhere=a_gap"), inGo("nil-map"), inGo("wait=20ms later:exit"),
+	} {
+		if r := playNewest(t, s); r.Signature != "CRASH/program-ended" {
+			t.Errorf("%d: %v, %q", i, r.Violations, r.Undecided)
+		}
+	}
+	playNewest(t, inC("limits", "8")).ends(t, "", "")
+	small := inC("limits", "1")
+	if r := playNewest(t, small); r.Signature != "" || !strings.Contains(r.Undecided, "key memory") {
+		t.Errorf("%v, %q", r.Violations, r.Undecided)
+	}
+	play(t, small).ends(t, "", "") // older cases keep their answers
+	play(t, inC("drops-exits", "")).ends(t, "", "")
 }
 
 func TestMayExitCoversOnlyADeliberateAbortAfterADiskError(t *testing.T) {

@@ -11,8 +11,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <syslog.h>
 #include <unistd.h>
 
 int port(void); // in a library
@@ -61,6 +63,7 @@ static void *say(void *text) { return fputs(text, stderr), NULL; }
 static void *say_and_stay(void *text) { return say(text), pause(), NULL; }
 static void die(const char *text) { fputs(text, stderr), abort(); }
 static void *die_in_thread(void *text) { return die(text), NULL; }
+static void *trap(void *unused) { __builtin_trap(); }
 static void abort_at_signal(int number) { abort(); }
 
 static const char *handling;
@@ -112,11 +115,17 @@ static void fail(const char *how, char *text) {
 		for (int fd = creat("filler", 0600); write(fd, "x", 1) > 0 && !fsync(fd);) usleep(1000);
 		how += 9;
 	}
+	if (!strcmp(how, "limits") && setrlimit(RLIMIT_AS, &(struct rlimit){atol(text) << 30, atol(text) << 30})) exit(1);
+	if (!strncmp(how, "drops-", 6) && setuid(65534)) how += 6;
+	if (!strncmp(how, "looks-", 6)) access("table", F_OK), how += 6;
+	if (!strncmp(how, "syslogs-", 8)) syslog(LOG_CRIT, "%s", text), how += 8;
 	if (!strncmp(how, "sleeps-", 7)) usleep(80000), how += 7;
 	if (!strncmp(how, "stores-", 7)) write(creat("table", 0600), "x", 1), how += 7;
 	if (!strncmp(how, "renames-", 8)) rename("filler", "table"), creat("filler", 0600), how += 8;
 	if (!strncmp(how, "reports-", 8)) write(creat("server.log", 0600), text, strlen(text)), sync(), how += 8;
 	if (!strcmp(how, "stops")) sigprocmask(SIG_BLOCK, &(sigset_t){{1 << (SIGTERM - 1)}}, 0), pthread_create(&t, 0, stop_at_signal, text);
+	if (!strcmp(how, "traps")) __builtin_trap();
+	if (!strcmp(how, "other-traps")) pthread_create(&t, 0, trap, 0);
 	if (!strcmp(how, "asserts")) assert(!"synced");
 	if (!strncmp(how, "hides-", 6)) handling = "exit", signal(SIGABRT, on_fault), how += 6;
 	if (!strncmp(how, "logs-", 5)) handling = how, signal(SIGABRT, on_fault), how = "aborts";
@@ -158,7 +167,7 @@ int main(int argc, char **argv) {
 	if (!strcmp(argv[1], "long")) return map(8192, 0)[4096];
 	if (!strcmp(argv[1], "denywrite")) return map(8192, MAP_DENYWRITE)[4096];
 	if (!strcmp(argv[1], "grow")) return ((char *)mremap(map(5, 0), 5, 8192, MREMAP_MAYMOVE))[4096];
-	if (!strcmp(argv[1], "refused")) return socket(AF_PACKET, SOCK_RAW, 0) < 0;
+	if (!strcmp(argv[1], "refused")) return socket(AF_PACKET, SOCK_RAW, 0) < 0 && !usleep(20000); // too late to be a reaction
 	if (!strncmp(argv[1], "fails", 5)) return dprintf(argv[1][5] ? creat("server.log", 0600) : 2, "%s", argv[2]), 1;
 	if (!strcmp(argv[1], "forks")) assert(fork() > 0);
 	if (!strcmp(argv[1], "waits")) waitpid(fork(), 0, 0);

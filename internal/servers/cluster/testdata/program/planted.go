@@ -7,6 +7,7 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"raftsim/scenarios/hosted/simclient"
@@ -53,6 +54,11 @@ func commit(mistake string) {
 			panic(cause)
 		}()
 		panic(text)
+	case "panic-elsewhere":
+		go func() { panic(text) }()
+		select {}
+	case "setuid":
+		lastError = syscall.Setuid(65534)
 	case "swallow":
 		defer func() { _ = recover() }()
 		panic(text)
