@@ -21,6 +21,7 @@ const (
 // bug is not in them.
 func (s *search) fewestInChaos() {
 	s.cutAtViolation()
+	s.tryWithout(s.settingsOfServers())
 	s.onlyEvidence()
 	s.tryWithout(s.faults())
 	s.fewerPhases()
@@ -108,6 +109,11 @@ func (s *search) keysOf(about func(*sim.Disturbance) bool) (keys []sim.Key) {
 // faults returns those of the best case.
 func (s *search) faults() []sim.Key {
 	return s.keysOf(func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassFault) })
+}
+
+// settingsOfServers returns the lines that set how one server behaves. Many runs have them, and few failures need them.
+func (s *search) settingsOfServers() []sim.Key {
+	return s.keysOf(func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassSetting) && d.Key.Subject().A != 0 })
 }
 
 // tryWithout tries the best case without some lines, and remembers a failure.
