@@ -69,7 +69,7 @@ type part struct {
 	Of       int           `json:"of"`     // Plan.Shards, so that a part counts even without its plan
 	Shards   []int         `json:"shards"` // ascending
 	Start    uint64        `json:"start"`
-	Saved    uint64        `json:"saved,omitempty"` // Unix time of a checkpoint; a sum has none
+	Saved    uint64        `json:"saved,omitempty"` // Unix time of a checkpoint, or of the latest one in a sum; older releases have none
 	Next     uint64        `json:"next,omitempty"`
 	Ended    bool          `json:"ended"`
 	Used     time.Duration `json:"used_ns"`
@@ -144,6 +144,7 @@ type total struct {
 
 func (t *total) add(p *part) {
 	t.Shards, t.Used, t.Failures = append(t.Shards, p.Shards...), t.Used+p.Used, append(t.Failures, p.Failures...)
+	t.Saved = max(t.Saved, p.Saved)
 	t.Tally.Add(&p.Tally)
 	t.counterSum.add(p.counters)
 	t.askedSum.add(p.asked)

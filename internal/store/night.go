@@ -110,7 +110,7 @@ func (d *folder) readPlan(id string, plan Plan, files []file) *planFiles {
 		for _, shard := range p.Shards {
 			counted[shard] = true
 		}
-		r.saved = max(r.saved, p.Saved, plus(p.Start, uint64(p.Used.Seconds())/uint64(len(p.Shards)))) // the last is for parts without a time
+		r.saved = max(r.saved, p.Saved)
 		if r.counts = append(r.counts, f); p.Ended {
 			ended.add(p)
 		} else {
