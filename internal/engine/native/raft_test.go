@@ -24,7 +24,7 @@ func TestACompactionStandsForASnapshot(t *testing.T) {
 	check(t, err)
 	w.binary, w.n1.config.Raft = binary, reports
 	w.n1.start().finish(Exit{})
-	if want := "starts after 10\nsnapshot-taken 11\n"; reports.String() != want {
+	if want := "starts after 10\nleads 0\nsnapshot-taken 11\n"; reports.String() != want {
 		t.Errorf("got %q, want %q", reports, want)
 	}
 }
