@@ -57,8 +57,8 @@ type Description struct {
 	CarryOver func(*Runner, *Case) (*Case, error)
 	// Lacks returns the function of the place in a line, if the programs do not have that function, or else "". It may be nil.
 	Lacks func(sim.Disturbance) string
-	// Futile returns why the fault of a line can have no effect in any run, or else "". It may be nil.
-	Futile func(sim.Disturbance) string
+	// Futile returns why the fault of a line can have no effect in its case, or else "". It may be nil.
+	Futile func(*Case, sim.Disturbance) string
 	// Drawn returns lines for people about what the seed of a case has drawn besides its options. It may be nil.
 	Drawn func(*Case) []string
 	// Flags are the flags of the command that have chosen this system, each on one line. Seed files remember them.

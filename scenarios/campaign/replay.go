@@ -155,8 +155,8 @@ func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenar
 	futile := 0
 	for i, d := range f.Case.Overrides {
 		remark := ""
-		if system.Futile != nil && system.Futile(d) != "" {
-			r.futile = system.Futile(d)
+		if system.Futile != nil && system.Futile(f.Case, d) != "" {
+			r.futile = system.Futile(f.Case, d)
 			futile += int(min(res.Hits[i], 1)) // the others are missed
 			remark, took[d.Key] = " // "+r.futile, false
 		}

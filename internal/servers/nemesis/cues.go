@@ -216,7 +216,7 @@ func (n *Nemesis) drawAim(words *sim.Words, odds int64, nextBlow func() (blow ui
 	}
 	k, a := &n.config.Faults, aim{blow: blow}
 	a.target = [...]target{targetLeader, targetLeader, targetOthers, targetAll, 9: targetSelf}[words.Below(10)]
-	if a.target == targetLeader && !n.file.FindsLeader() {
+	if a.target == targetLeader && !n.knowsLeaders() {
 		a.target = targetSelf
 	}
 	if n.cues.kind.isStall() {

@@ -38,7 +38,7 @@ func (n *Nemesis) atForward(e Send) []sim.Disturbance {
 	const parts, mostRequests = 4, 2
 	r, now := n.requests[e.From], n.cluster.Now()
 	isFresh := r.operation != "" && r.number < mostRequests && e.HeardClient >= r.since && now < e.HeardClient.Add(reaction)
-	toLeader := e.To < stage.ClientBase && (e.To == n.leader || !n.file.FindsLeader())
+	toLeader := e.To < stage.ClientBase && (e.To == n.leader || !n.knowsLeaders())
 	if !n.draw.Snapshots || !isFresh || !toLeader {
 		return nil
 	}

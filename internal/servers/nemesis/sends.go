@@ -13,7 +13,7 @@ import (
 	"raftsim/sim"
 )
 
-// sends has the faults that wait for the leader to send. In a system without a leader, any server counts as the leader.
+// sends has the faults that wait for the leader to send. See Nemesis.knowsLeaders.
 type sends struct {
 	waiting []sim.Disturbance      // by time
 	senders map[sim.Key]sim.ProcID // of those that have found their send
@@ -53,8 +53,8 @@ func (n *Nemesis) atSend(e Send) []sim.Disturbance {
 	s, now := &n.sends, n.cluster.Now()
 	switch {
 	case len(s.waiting) == 0, now < sim.Time(s.waiting[0].Value.At), n.ended:
-	case n.file.FindsLeader() && n.leader != e.From, now > e.Heard.Add(reaction):
-	case now < s.quiet && (s.last == e.From || !n.file.FindsLeader()):
+	case n.knowsLeaders() && n.leader != e.From, now > e.Heard.Add(reaction):
+	case now < s.quiet && (s.last == e.From || !n.knowsLeaders()):
 	default:
 		d := s.waiting[0]
 		delay := aimOf(d.Value).delay
@@ -123,7 +123,7 @@ func (n *Nemesis) atSendWords(d sim.Disturbance) string {
 		return ""
 	}
 	name, role := stage.NameOf(sender), ""
-	if n.file.FindsLeader() {
+	if n.knowsLeaders() {
 		role = "the leader "
 	}
 	return aimedWords(d, fmt.Sprintf("%s%s has sent data", role, name), name)

@@ -56,6 +56,11 @@ func (p *planner) planWinners(now int64) {
 			}
 		}
 	}
+	// If the log has no terms, only the clients can show two leaders in one. Both get writes, which no later round may overwrite.
+	if p.draw.Outages && !p.file.Servers[0].LogsTerm() {
+		elect(CatchUp|LoneWrites|Restart, 1)
+		elect(LoneWrites|RestartOthers|Former|Read, 2)
+	}
 	help &^= RestartVoters // a restart would undo what a server has applied
 	for range len(p.servers) - 1 {
 		elect(CatchUp|Restart|Read, 1)
