@@ -89,6 +89,7 @@ const clusterFile = `version = 1
 dir = %[1]q
 package = "."
 count = 3
+failover = false
 args = [%[2]s]
 ready = { port = 8000 }
 %[3]s
