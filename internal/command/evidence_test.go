@@ -65,6 +65,7 @@ const lateFile = `version = 1
 package = "."
 count = 2
 ready = { port = 8000 }
+leads = false
 #server
 [[client]]
 http = 8000

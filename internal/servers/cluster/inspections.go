@@ -28,6 +28,7 @@ func (w *world) addInspector() *workload.Inspection {
 	if !w.file.LogsLeader() {
 		how.LagAdvice = ". If these servers have no leader, and only requests repair a replica, add leads = false to [[server]] in " + w.file.Name()
 	}
+	how.MayRemove = func(client sim.ProcID) bool { return w.node(client).role.Requests == nil && !w.hasRetired }
 	how.Leader = w.onlyLeader
 	if r.Requests != nil {
 		how.Read = r.Inspection.Read

@@ -27,6 +27,7 @@ func (w *world) obey() {
 		case workload.Retire:
 			note("is retired by %s: it is no member any more")
 			n.retired, n.leaves = true, w.node(o.Client).role == w.file.Operator
+			w.hasRetired = true
 			w.noteMembers()
 			w.change = memberChange{}
 		case workload.Reinstate:

@@ -81,6 +81,10 @@ func (ch *replicaCheck) planFinal(c *client, part finalPart) bool {
 	if part != beforeReads || how == nil || !how.AwaitsReplicas || !ch.serves || u.until > 0 {
 		return false
 	}
+	if u.since == 0 && slices.ContainsFunc(ch.history, ch.mayRemoveMember) {
+		u.until = ch.now()
+		return false
+	}
 	if u.since == 0 {
 		*u = replicaWait{since: ch.now(), shown: map[sim.ProcID]shown{}, goals: map[string]uint64{}}
 		ch.InspectSoon()
@@ -103,6 +107,11 @@ func (ch *replicaCheck) planFinal(c *client, part finalPart) bool {
 		c.planned, c.beginAt = false, ch.now().Add(retryPause)
 	}
 	return true
+}
+
+func (ch *replicaCheck) mayRemoveMember(o *operation) bool {
+	c := &ch.clients[o.client-1]
+	return c.kind.only != nil && !o.Final && ch.config.Inspection.MayRemove(c.proc)
 }
 
 func (ch *replicaCheck) end(c *client, o *operation, _ *message) {
@@ -129,7 +138,7 @@ func (ch *replicaCheck) endWait() bool {
 // DelaysClients reports whether that wait has left the clients less than half of the recovery so far.
 func (ch *replicaCheck) DelaysClients() bool {
 	u := &ch.wait
-	return u.isUnderWay() || u.until > 0 && ch.now() < u.until.Add(ch.config.Recovery/2)
+	return u.isUnderWay() || u.since > 0 && ch.now() < u.until.Add(ch.config.Recovery/2)
 }
 
 // replicas returns the servers that must catch up.

@@ -42,3 +42,22 @@ func TestAnErrorIsALagOnlyIfAFollowerShowsItsState(t *testing.T) {
 		}
 	}
 }
+
+func TestReplicasNeedNotCatchUpIfTheMembersAreUnknown(t *testing.T) {
+	for _, c := range []struct{ isOperator, isFinal, isSilent, want bool }{
+		{isOperator: true, isSilent: true, want: true},
+		{isOperator: true},
+		{isOperator: true, isSilent: true, isFinal: true},
+		{isSilent: true},
+	} {
+		run := &runState{clients: make([]client, 1)}
+		run.config.Inspection = &Inspection{MayRemove: func(sim.ProcID) bool { return c.isSilent }}
+		if c.isOperator {
+			run.clients[0].kind.only = []int{0}
+		}
+		ch := &replicaCheck{idleCheck: idleCheck{run}}
+		if got := ch.mayRemoveMember(&operation{client: 1, op: op{Final: c.isFinal}}); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}

@@ -35,10 +35,12 @@ type Inspection struct {
 
 	// With AwaitsReplicas, the final operations wait until the replicas have caught up. That needs the functions below.
 	AwaitsReplicas bool
-	IsReady        func(server sim.ProcID) bool
-	MayLag         func(server sim.ProcID) bool // it may not be a member yet, or no leader owes it entries
-	LagAdvice      string                       // ends the text of that violation
-	Leader         func() sim.ProcID            // 0 unless the servers have reported one leader for all their state
+	// MayRemove reports whether a client with operations of its own may have removed a member without saying so.
+	MayRemove func(client sim.ProcID) bool
+	IsReady   func(server sim.ProcID) bool
+	MayLag    func(server sim.ProcID) bool // it may not be a member yet, or no leader owes it entries
+	LagAdvice string                       // ends the text of that violation
+	Leader    func() sim.ProcID            // 0 unless the servers have reported one leader for all their state
 }
 
 // looksPerRound is how often the inspector asks for work within Inspection.Every. That also limits the further rounds.

@@ -257,6 +257,12 @@ func (ch *replicaCheck) addEvidence(c *evidence.Counts) {
 			c.Compared.Add(stage.NameOf(s.server), 1)
 		}
 	}
+	if how.AwaitsReplicas && ch.wait.until > 0 {
+		c.AddNeed(evidence.Need{
+			Name: "catch-up", Text: "replicas that stay behind", Help: "a client with operations of its own may have removed members",
+			Met: evidence.One(ch.wait.since > 0), Optional: true,
+		})
+	}
 	c.InspectionError = ch.errors.commonest()
 }
 
