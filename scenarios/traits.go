@@ -5,7 +5,7 @@ type Traits struct {
 	// RunsTests says that each scenario is a package of Go tests, without servers or clients. A campaign then runs each
 	// scenario at least once, and a replay passes only if the tests of its finding have passed.
 	RunsTests bool
-	// ReadsEnvironment says that the runs get variables, whose values a seed file may lack.
+	// ReadsEnvironment says that the runs get values which no seed file has.
 	ReadsEnvironment bool
 	// ExplainsHangs says that a run which is stopped for taking too long reports where it was. The caller waits for that.
 	ExplainsHangs bool

@@ -55,7 +55,8 @@ func TestValuesOfTheEnvironmentStayOutOfFilesAndCommands(t *testing.T) {
 		t.Errorf("not one line:\n%s", out)
 	}
 	simrun(t, cli.ExitViolation, "replay --env LICENSE=another-key "+file, "reproduced")
-	simrun(t, cli.ExitInconclusive, "replay --env LICENSE=short "+file, "cannot tell", "have not changed")
+	t.Setenv("LICENSE", "short")
+	simrun(t, cli.ExitInconclusive, "replay "+file, "cannot tell", "have not changed")
 }
 
 func TestErrorsOfBuildsLackTheCredentialsOfAProxy(t *testing.T) {

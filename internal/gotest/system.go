@@ -188,7 +188,7 @@ func (s *System) Describe() scenarios.Description {
 	}}
 	d.Build, d.Prepare, d.CarryOver, d.Lacks = s.build(), s.prepare, carryOver, s.lacks
 	d.Traits = scenarios.Traits{RunsTests: true, ExplainsHangs: true}
-	d.Traits.ReadsEnvironment = s.Flags.Env != nil
+	d.Traits.ReadsEnvironment = s.Flags.inherited() != nil
 	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf}
 	return d
 }
