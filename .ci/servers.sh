@@ -11,7 +11,7 @@
 # RAFTSIM_MEMORY_RUNS that of the runs for memory. Each is at most 1000.
 
 server_seeds=${RAFTSIM_SERVER_SEEDS:-167} # 4 examples x 3 conditions x 167 are 2004 replays
-first_seed=1
+first_seed=400 # it has a long history
 memory_runs=${RAFTSIM_MEMORY_RUNS:-1000}
 memory_limit=1024 # MiB
 

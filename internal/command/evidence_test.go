@@ -100,7 +100,7 @@ const fewSeeds = "campaign mixed --seeds 1-6 --workers 1 --shrink 0"
 
 func TestFaultsWaitUntilTheClusterHasFormed(t *testing.T) {
 	enterLateServer(t)
-	withoutBulk := []string{"[disk]", "[snapshots]\nbulk_writes = 0\n[disk]"} // a long history outlasts the 6 seconds by itself
+	withoutBulk := []string{"[disk]", "[snapshots]\nbulk_writes = 0\n[disk]"}
 	useFile(withoutBulk...)
 	// The shrinker compares the run of the seed with that of its explicit case.
 	command(t, cli.ExitViolation, "campaign mixed --seeds 1-6 --workers 1 --server-arg slow --stop-at LIN", "-small.seed")

@@ -31,6 +31,8 @@ type Snapshots struct {
 	BulkRead      uint64 `json:"bulk_writes_read,omitempty"`
 	LongHistories uint64 `json:"long_histories,omitempty"`
 	TimeJumps     uint64 `json:"time_jumps,omitempty"`
+	// FirstLongSeed is the first seed with a long history. It is 0 if the runs had no faults, or no seed can have one.
+	FirstLongSeed uint64 `json:"first_long_history_seed,omitempty"`
 	// Crashes has the hardest permitted crash, "power loss" or "kill", if a server has begun a snapshot in a run with faults.
 	// It counts those that came in a snapshot or just after it.
 	Crashes ByName `json:"crashes,omitempty"`
@@ -47,6 +49,7 @@ func (s *Snapshots) add(other *Snapshots) {
 	s.WithCode += other.WithCode
 	s.BulkWrites += other.BulkWrites
 	s.LongHistories += other.LongHistories
+	s.FirstLongSeed = max(s.FirstLongSeed, other.FirstLongSeed)
 	s.BulkRead += other.BulkRead
 	s.TimeJumps += other.TimeJumps
 	s.Crashes.merge(other.Crashes)
@@ -83,7 +86,11 @@ func (v *Verdict) judgeSnapshots(c *Counts) {
 			Short: "a " + list(never) + " in a snapshot or just after it, as none came (" + help + ")",
 		})
 	}
-	idle := c.idleSnapshotCode()
+	s, idle := &c.Snapshots, c.idleSnapshotCode()
+	lacksLongHistory := s.LongHistories == 0 && s.FirstLongSeed > 0
+	if len(idle) == 0 && lacksLongHistory { // raftsim does not know all snapshot code
+		v.Off = append(v.Off, Gap{Name: "no-long-history", Text: "a long history", Help: fmt.Sprint("run seed ", s.FirstLongSeed)})
+	}
 	if len(idle) == 0 {
 		return
 	}
@@ -92,10 +99,10 @@ func (v *Verdict) judgeSnapshots(c *Counts) {
 	if more := len(idle) - mostNames; more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}
-	help := "run more seeds: no run had a long history, as seed 6 has"
-	switch s := &c.Snapshots; {
-	case s.BulkWrites == 0:
-		help = "run more seeds, set bulk_writes under [snapshots], or lower the server's thresholds"
+	help := "run more seeds, set bulk_writes under [snapshots], or lower the server's thresholds"
+	switch {
+	case lacksLongHistory:
+		help = fmt.Sprintf("no run had a long history: run seed %d", s.FirstLongSeed)
 	case s.LongHistories > 0:
 		help = "raise bulk_writes, bulk_bytes or time_jump under [snapshots] above the server's thresholds"
 	}

@@ -65,13 +65,15 @@ func cells() (all []cell) {
 // lastSeed is far beyond the first hit of any bug.
 const lastSeed = 60
 
+// longSeed has a long history.
+const longSeed = 400
+
 func seedsToPass() string { return fmt.Sprint("1-", testlevel.Size(6, 10)) }
 
 // mustFail stops at the first run that breaks a rule of the bug. If that run has other marks, it goes on with the next seed.
 // The seed with a long history comes last, because the search for a missing sync repeats its run many times.
 func (c cell) mustFail(t *testing.T, known string) (r result) {
-	const long = 6
-	for _, seeds := range []campaign.Range{{First: 1, Last: long - 1}, {First: long + 1, Last: lastSeed}, {First: long, Last: long}} {
+	for _, seeds := range []campaign.Range{{First: 1, Last: lastSeed}, {First: longSeed, Last: longSeed}} {
 		for seed := seeds.First; seed <= seeds.Last; seed += r.Campaign.Runs {
 			r = c.campaign(t, known, "--seeds", fmt.Sprint(seed, "-", seeds.Last), "--stop-at", c.bug.rules())
 			if r.ExitCode != cli.ExitViolation {
@@ -90,6 +92,10 @@ func (c cell) mustPass(t *testing.T, known string) {
 	r := c.campaign(t, known, "--seeds", seedsToPass())
 	if r.ExitCode != cli.ExitPass {
 		t.Errorf("want a pass, because %s; got %v", c.whyPasses(), r)
+	}
+	r = c.campaign(t, known, "--seeds", fmt.Sprint(longSeed))
+	if r.Campaign.Passed != 1 { // a single run may lack the evidence for exit code 0
+		t.Errorf("want a pass of the long history, because %s; got %v", c.whyPasses(), r)
 	}
 }
 

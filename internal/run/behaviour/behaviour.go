@@ -98,6 +98,7 @@ type Behaviour struct {
 	SplitsWrites   bool // some seeds let the parts of a write arrive one after the other
 	Setups         bool // the profiles have the shares of nemesis/shares.go, and seeds have setups, busy clients and shorter bursts
 	Outages        bool // seeds keep minorities out, faults aim at a leader also without the key leads, and the final reads wait for the replicas
+	RareHistories  bool // fewer seeds have a long history, and the work of each run with a burst has a limit
 	HarshProcesses bool // seeds let process ids return, pauses interrupt calls, and crash points kill a single child
 }
 
@@ -139,6 +140,7 @@ func Of(k Keys) Behaviour {
 		Rereads:          k.Version >= 2,
 		Setups:           k.Version >= 8,
 		Outages:          k.Version >= 10,
+		RareHistories:    k.Version >= 10,
 		HarshProcesses:   k.Version >= 10,
 		RefusesCalls:     k.Version >= 10,
 		AcceptsPanics:    k.Version >= 10,

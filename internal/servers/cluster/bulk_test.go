@@ -142,7 +142,7 @@ func TestALineThatFallsShortIsNamed(t *testing.T) {
 func TestRefusedBulkWritesAreNoFix(t *testing.T) {
 	const keys = keyRequests + "[snapshots]\nbulk_writes = 100\nbulk_bytes = 2000\ntime_jump = '0s'"
 	s := compactor(t, keys, "-quirk=forgets-last", "-bytes=100000")
-	c, res := recordedRun(t, s, 6)
+	c, res := recordedRun(t, s, nemesis.FirstLongHistory(s.file))
 	if len(res.Violations) == 0 || len(res.Violations[0].Detail) > 1000 {
 		t.Fatalf("want a violation with a short text, got %v", res.Violations)
 	}
@@ -213,7 +213,7 @@ func TestSeedsCrashAtTheWriteOfASlowTimer(t *testing.T) {
 
 func TestALongHistoryIsFoundAndShrunk(t *testing.T) {
 	s := compactor(t, keyRequests+"[snapshots]\nbulk_writes = 1500\ntime_jump = '0s'", "-quirk=forgets-last")
-	c, res := recordedRun(t, s, 6)
+	c, res := recordedRun(t, s, nemesis.FirstLongHistory(s.file))
 	small, err := shrink.Do(t.Context(), shrink.Config{Catalogue: catalogueOf(t, s), Case: c, Signature: res.Signature, Workers: 1, Runs: 15})
 	if err != nil || !small.After.Readable() {
 		t.Errorf("shrink leaves %+v; error: %v", small, err)
@@ -222,7 +222,7 @@ func TestALongHistoryIsFoundAndShrunk(t *testing.T) {
 
 func TestTheFaultsOutlastASlowSnapshot(t *testing.T) {
 	s := compactor(t, keyRequests+"[snapshots]\nbulk_writes = 2500\ntime_jump = '0s'", "-quirk=blocks-and-forgets")
-	if _, res := recordedRun(t, s, 6); res.Signature != "LIN/not-linearizable" {
+	if _, res := recordedRun(t, s, nemesis.FirstLongHistory(s.file)); res.Signature != "LIN/not-linearizable" {
 		t.Errorf("no restart shows the loss: %v", res.Violations)
 	}
 }
@@ -232,18 +232,18 @@ func TestCrashesMeetTheSnapshotsOfOneServer(t *testing.T) {
 		return slices.ContainsFunc(evidence.Judge(&res.Evidence).Thin, func(g evidence.Gap) bool { return g.Name == "no-crash-in-snapshot" })
 	}
 	s := compactor(t, keyRequests+"[snapshots]\nbulk_writes = 2500")
-	if _, res := recordedRun(t, s, 6); res.Signature != "" || res.Evidence.Snapshots.Crashes.Of("kill") == 0 || hasGap(res) {
+	if _, res := recordedRun(t, s, nemesis.FirstLongHistory(s.file)); res.Signature != "" || res.Evidence.Snapshots.Crashes.Of("kill") == 0 || hasGap(res) {
 		t.Errorf("got %v, and %+v", res.Violations, res.Evidence.Snapshots)
 	}
 	s.file.Survives = []string{"kill", "pause"}
-	if _, res := recordedRun(t, s, 6); !hasGap(res) {
+	if _, res := recordedRun(t, s, nemesis.FirstLongHistory(s.file)); !hasGap(res) {
 		t.Errorf("without the fault aimed: %+v", res.Evidence.Snapshots)
 	}
 }
 
 func TestANewLogFileIsNoSnapshot(t *testing.T) {
 	s := compactor(t, keyRequests+"[snapshots]\nbulk_writes = 1000\ntime_jump = '0s'", "-quirk=only-rotates")
-	if _, res := recordedRun(t, s, 6); res.Evidence.Snapshots.Crashes.Sum() > 0 {
+	if _, res := recordedRun(t, s, nemesis.FirstLongHistory(s.file)); res.Evidence.Snapshots.Crashes.Sum() > 0 {
 		t.Errorf("got %+v", res.Evidence.Snapshots)
 	}
 }
@@ -344,7 +344,7 @@ func BenchmarkBulkWrites(b *testing.B) {
 		b.Run(fmt.Sprint(writes), func(b *testing.B) {
 			s := compactor(b, fmt.Sprint(keyRequests, "[snapshots]\nbulk_writes = ", writes), "-bytes=150000")
 			cat, _ := scenarios.NewCatalogue(s.Scenarios()...)
-			c, _ := cat.Case("mixed", 6)
+			c, _ := cat.Case("mixed", nemesis.FirstLongHistory(s.file))
 			runner := scenarios.NewRunner(cat)
 			for b.Loop() {
 				if res, err := runner.Run(c, scenarios.RunOptions{}); err != nil || res.Verdict != scenarios.Pass {

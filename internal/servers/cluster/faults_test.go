@@ -269,8 +269,7 @@ func TestOnlyFaultsWithAnEffectAreEvidence(t *testing.T) {
 // Without the fixed faults, a server with a few dozen syncs gets a failed one in about one run in a hundred.
 func TestSmallServersGetFaultsAtTheirSyncs(t *testing.T) {
 	const seeds = 6
-	cat := catalogueOf(t, systemOf(t, "", "#faults", "survives = ['power', 'torn', 'failed-sync', 'pause', 'clock']",
-		"bulk_writes = 300", "bulk_writes = 0")) // a long history has none of these faults
+	cat := catalogueOf(t, systemOf(t, "", "#faults", "survives = ['power', 'torn', 'failed-sync', 'pause', 'clock']"))
 	var all evidence.Counts
 	for seed := range uint64(seeds) {
 		c, err := cat.Case("mixed", seed+1)

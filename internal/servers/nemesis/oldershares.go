@@ -6,7 +6,7 @@ import "raftsim/internal/servers/clusterfile"
 
 func (k knobs) olderProfile(f *clusterfile.File, way Way) Profile {
 	switch {
-	case way.Snapshots && k.hasLongHistory(f):
+	case way.Snapshots && k.hasLongHistory(f, way.Behaviour):
 		return longHistory
 	case way.Elections && k.elects(f):
 		return elections

@@ -193,6 +193,9 @@ func (ch *bulkCheck) Works() bool { return ch.made > 0 }
 // HadBurst reports whether the servers have acknowledged a write of a burst.
 func (ch *bulkCheck) HadBurst() bool { return ch.hadBurst }
 
+// HasGivenUp reports whether the run may make no bulk writes, or has found that it cannot.
+func (ch *bulkCheck) HasGivenUp() bool { return cmp.Or(ch.obstacle, ch.lacksConsent()) != "" }
+
 // GiveUp ends all bulk writes of the run.
 func (ch *bulkCheck) GiveUp(why string) {
 	ch.obstacle = why
