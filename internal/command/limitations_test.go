@@ -30,7 +30,7 @@ import (
 func TestLacks(t *testing.T) {
 	t.Run("setup", func(*testing.T) { net.LookupHost("db.test") })
 	fd, _ := syscall.Socket(syscall.AF_INET, syscall.SOCK_DGRAM, 0)
-	syscall.SetsockoptInt(fd, syscall.IPPROTO_IP, syscall.IP_RECVTTL, 1)
+	syscall.SetsockoptInt(fd, syscall.IPPROTO_IP, syscall.IP_RECVERR, 1)
 	syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_TIMESTAMP, 1)
 	net.ListenMulticastUDP("udp4", nil, &net.UDPAddr{IP: net.IPv4(224, 0, 0, 251), Port: 5353})
 	net.ListenPacket("ip4:1", "127.0.0.1")
@@ -126,7 +126,7 @@ func TestFailuresNameTheLimitsOfTheKernel(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{"store/store_test.go": limitedTests})
 	const test = "test ./store --shrink 0 -run "
-	out := simrun(t, cli.ExitViolation, test+"Lacks -v", "ignored socket options: IP_RECVTTL", "option 29 of level 1", "no multicast",
+	out := simrun(t, cli.ExitViolation, test+"Lacks -v", "ignored socket options: IP_RECVERR", "option 29 of level 1", "no multicast",
 		"family 2 with type 3", "refused 192.0.2.1", "did not find db.test", "/dev/log", "/dev/tty", "fchownat", "setxattr",
 		"did not find git; for this package alone, run the other tests with -skip '^TestLacks$'")
 	const note = "note: the simulator has no DNS"

@@ -37,13 +37,14 @@ const (
 
 // Stat describes a file, as struct stat does.
 type Stat struct {
-	Volume   Volume
-	Inode    uint64
-	Mode     uint32 // one of the types ModeFile, ..., and the permissions
-	Links    uint32
-	Owner    User
-	Size     int64
-	Modified int64 // nanoseconds since 1970
+	Volume Volume
+	Inode  uint64
+	Mode   uint32 // one of the types ModeFile, ..., and the permissions
+	Links  uint32
+	Owner  User
+	Size   int64
+	// These are nanoseconds since 1970. As with the mount option noatime, a read does not set Accessed.
+	Accessed, Modified, Changed int64
 }
 
 // Volume is a file system. Two files are the same if they have one volume and one inode.

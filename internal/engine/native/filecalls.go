@@ -133,10 +133,13 @@ func (p *Process) statAt(c *call) int64 {
 }
 
 func (p *Process) putStat(at int64, s linux.Stat) int64 {
-	sec, nsec := s.Modified/1e9, s.Modified%1e9
+	if p.config.IgnoresCalls {
+		s.Accessed, s.Changed = s.Modified, s.Modified
+	}
 	third, fourth, fifth := arch.modeAndOwner(s)
 	words := [...]int64{1 + int64(s.Volume), int64(s.Inode), third, fourth, fifth, 0, s.Size, files.BlockSize,
-		(s.Size + files.BlockSize - 1) / files.BlockSize * (files.BlockSize / 512), sec, nsec, sec, nsec, sec, nsec, 0, 0, 0}
+		(s.Size + files.BlockSize - 1) / files.BlockSize * (files.BlockSize / 512),
+		s.Accessed / 1e9, s.Accessed % 1e9, s.Modified / 1e9, s.Modified % 1e9, s.Changed / 1e9, s.Changed % 1e9, 0, 0, 0}
 	return p.putWords(at, words[:arch.statWords]...)
 }
 
@@ -261,47 +264,53 @@ func (p *Process) truncate(c *call, at place) int64 {
 	}))
 }
 
-// setTimes is utimensat(2). Files have only the time of their last change.
+// setTimes is utimensat(2).
 func (p *Process) setTimes(c *call) int64 {
-	const now, omit = 1<<30 - 1, 1<<30 - 2
-	modified := p.now + p.wall
-	if times := c.in[1]; len(times) > 0 && word(times, 3) != now {
-		modified = word(times, 2)*1e9 + word(times, 3)
-	}
+	accessed, badAccessed := p.fileTime(c.in[1], 0)
+	modified, badModified := p.fileTime(c.in[1], 1)
+	times, follow := files.Times{Accessed: accessed, Modified: modified}, c.Args[3]&atNoFollow == 0
 	at, errno := p.place(c.int(0), c.in[0])
-	follow := c.Args[3]&atNoFollow == 0
+	errno = cmp.Or(errno, badAccessed, badModified)
 	switch {
-	case errno != 0:
-	case len(c.in[1]) > 0 && word(c.in[1], 3) == omit:
+	case errno != 0, accessed == files.Omit && modified == files.Omit:
 	case c.Args[1] == 0:
-		errno = at.dir.SetModified(modified)
+		errno = at.dir.SetTimes(times)
 	default:
-		errno = p.changeFile(at, follow, func(at place) linux.Errno {
-			return p.config.Files.SetModified(at.dir, at.path, follow, modified)
-		})
+		errno = p.changeFile(at, follow, func(at place) linux.Errno { return p.config.Files.SetTimes(at.dir, at.path, follow, times) })
 	}
 	return failure(errno)
+}
+
+// fileTime reads one of the two times of utimensat(2). Without times, both are now.
+func (p *Process) fileTime(times []byte, which int) (int64, linux.Errno) {
+	const now, omit = 1<<30 - 1, 1<<30 - 2
+	if len(times) == 0 || word(times, 2*which+1) == now {
+		return p.now + p.wall, 0
+	}
+	switch seconds, fraction := word(times, 2*which), word(times, 2*which+1); {
+	case fraction == omit:
+		return files.Omit, 0
+	case fraction < 0 || fraction >= 1e9:
+		return 0, linux.EINVAL
+	default:
+		return seconds*1e9 + fraction, 0
+	}
 }
 
 // withOldTimes turns a struct utimbuf or two struct timeval into the times of utimensat(2).
 func withOldTimes(serve handler) handler {
 	return func(p *Process, c *call) int64 {
-		var seconds, microseconds int64
-		switch times := c.in[1]; len(times) {
-		case 0:
-			return serve(p, c)
-		case 16:
-			seconds = word(times, 1)
-		default:
-			seconds, microseconds = word(times, 2), word(times, 3)
+		newer, each := *c, len(c.in[1])/2
+		newer.in[1] = nil
+		for at := 0; at < len(c.in[1]); at += each {
+			var timeval [16]byte
+			copy(timeval[:], c.in[1][at:at+each])
+			fraction := word(timeval[:], 1)
+			if fraction < 0 || fraction >= 1e6 {
+				return failure(linux.EINVAL)
+			}
+			newer.in[1] = le.AppendUint64(append(newer.in[1], timeval[:8]...), uint64(fraction*microseconds))
 		}
-		if microseconds < 0 || microseconds >= 1e6 {
-			return failure(linux.EINVAL)
-		}
-		newer := *c
-		newer.in[1] = make([]byte, 32)
-		le.PutUint64(newer.in[1][16:], uint64(seconds))
-		le.PutUint64(newer.in[1][24:], uint64(microseconds*1e3))
 		return serve(p, &newer)
 	}
 }

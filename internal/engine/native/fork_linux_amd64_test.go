@@ -64,7 +64,7 @@ func TestChildren(t *testing.T) {
 		}
 	})
 	t.Run("a call without its effect fails", func(t *testing.T) {
-		if got := startPart(t, binary, 1, "refusals").finish(Exit{}); !strings.Contains(got, "= -7 ") {
+		if got := startPart(t, binary, 1, "refusals").finish(Exit{}); !strings.Contains(got, "= -9 ") {
 			t.Error(got)
 		}
 	})

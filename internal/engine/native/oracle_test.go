@@ -24,10 +24,10 @@ func TestSameAsTheRealKernel(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	t.Run("past", func(t *testing.T) { compareFaults(t, program) })
-	modes := []string{"remap", "gaps", "proc", "notify", "listings", "batches", "refusals", "local", "pktinfo"}
+	modes := []string{"remap", "gaps", "proc", "notify", "listings", "batches", "refusals", "local", "pktinfo", "advice", "times", "options", "marks"}
 	if l, err := net.Listen("tcp", "[::1]:0"); err == nil {
 		l.Close()
-		modes = append(modes, "pktinfo6")
+		modes = append(modes, "pktinfo6", "marks6")
 	}
 	if arch == &amd64 { // arm64 does not have these calls
 		modes = append(modes, "older", "poll")
@@ -51,6 +51,14 @@ func TestSameAsTheRealKernel(t *testing.T) {
 				t.Errorf("the program prints only %q", out)
 			}
 		})
+	}
+}
+
+func TestACallOfGoFailsWithoutItsEffect(t *testing.T) {
+	m := newWorld(t, 1).n1.start("lacks")
+	m.finish(Exit{})
+	if got, want := m.process.Refused(), []string{"madvise", "rt_sigprocmask", "rt_sigaction", "sendto"}; !slices.Equal(got, want) {
+		t.Errorf("refused: %q", got)
 	}
 }
 

@@ -88,6 +88,11 @@ func (p *Process) refuse(c *call, errno linux.Errno) int64 {
 	return failure(errno)
 }
 
+// refusing makes the handler of a call that always gets that.
+func refusing(errno linux.Errno) handler {
+	return func(p *Process, c *call) int64 { return p.refuse(c, errno) }
+}
+
 func (p *Process) addRefusal(name string) {
 	if p.config.Refused != nil {
 		p.config.Refused(name)

@@ -21,24 +21,32 @@ func (p *Process) limit(c *call, target *Process, resource int, wanted, old int6
 			return failure(linux.EINVAL)
 		case resource == system.OpenFiles && l.Hard > system.MostOpenFiles, l.Hard > former.Hard && p.user() != linux.Root:
 			return failure(linux.EPERM)
-		case l.Soft < former.Soft && p.cannotEnforce(resource, l.Soft) && !p.config.IgnoresCalls:
-			return p.refuse(c, linux.EPERM)
-		}
-		if resource != system.OpenFiles && l.Soft < former.Soft {
-			p.config.Limited.Note(linux.IgnoredCall, "setrlimit")
+		case l.Soft < former.Soft && target.cannotEnforce(resource, l.Soft):
+			if refusal := p.refuse(c, linux.EPERM); refusal != 0 {
+				return refusal
+			}
 		}
 		target.limits[resource] = l
 	}
 	return p.putWords(old, int64(former.Soft), int64(former.Hard))
 }
 
-// cannotEnforce reports whether a lower limit makes calls fail on Linux, but not here. No process gets beyond Config.Memory.
+// cannotEnforce reports whether a lower limit makes calls fail on Linux, but not here. The other limits are never reached: a process
+// uses no CPU time, dumps no core, and has neither message queues nor real-time priority.
 func (p *Process) cannotEnforce(resource int, limit uint64) bool {
-	const fileSize, data, processes, addresses = 1, 2, 6, 9
-	if resource == data || resource == addresses {
+	const fileSize, data, stack, processes, lockedMemory, addresses, pendingSignals, nice = 1, 2, 3, 6, 8, 9, 11, 13
+	const mainStack = 8 << 20 // of C code; see simExecute in the overlay
+	switch resource {
+	case data, addresses:
 		return limit < uint64(p.config.Memory)
+	case stack: // it does not bound goroutines
+		return p.hasC() && limit < mainStack
+	case pendingSignals:
+		return limit < mostPending
+	case processes, lockedMemory, nice:
+		return p.user() != linux.Root
 	}
-	return resource == fileSize || resource == processes && p.user() != linux.Root
+	return resource == fileSize
 }
 
 // maxDescriptors returns the lowest number that a new descriptor cannot have.

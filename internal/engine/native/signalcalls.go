@@ -58,6 +58,19 @@ func (p *Process) changeMask(c *call) int64 {
 	return p.putWords(c.Args[2], int64(old))
 }
 
+// keepMaskEmpty is rt_sigprocmask(2) for Go code. Goroutines share one thread, so they cannot block signals.
+func (p *Process) keepMaskEmpty(c *call) int64 {
+	const unblock, last = 1, 2
+	switch {
+	case len(c.in[0]) == 0:
+	case uint(c.int(0)) > last:
+		return failure(linux.EINVAL)
+	case c.int(0) != unblock && signalSet(word(c.in[0], 0))&^unblockable != 0:
+		return p.refuse(c, linux.ENOSYS)
+	}
+	return p.putWords(c.Args[2], 0)
+}
+
 // withMask makes the handler of a call that waits with the mask to which an argument points.
 func withMask(argument int, serve handler) handler {
 	return func(p *Process, c *call) int64 {
@@ -129,6 +142,9 @@ func (p *Process) sendSignal(c *call) int64 {
 	return p.signalProcess(p, c)
 }
 
+// mostPending bounds the queued signals of a process.
+const mostPending = 4096
+
 // signalProcess is sendSignal for one receiver.
 func (p *Process) signalProcess(to *Process, c *call) int64 {
 	const kill, queue, tkill, queueForThread = 62, 129, 200, 297
@@ -147,7 +163,6 @@ func (p *Process) signalProcess(to *Process, c *call) int64 {
 		info := p.fetch(args[1], 32)
 		s.code, s.sender, s.value = int32(word(info, 1)), word(info, 2), word(info, 3)
 	}
-	const mostPending = 4096
 	switch s.signal = Signal(int32(args[0])); {
 	case s.signal < 0 || s.signal > lastSignal:
 		return failure(linux.EINVAL)

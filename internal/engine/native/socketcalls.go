@@ -2,7 +2,6 @@ package native
 
 import (
 	"cmp"
-	"net/netip"
 
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/engine/linux/sockets"
@@ -15,6 +14,7 @@ const (
 	msgWaitAll    = 0x100
 	msgErrorQueue = 0x2000
 	msgNoSignal   = 0x4000
+	msgMore       = 0x8000
 	msgFastOpen   = 0x20000000
 )
 
@@ -154,10 +154,10 @@ func (p *Process) option(c *call, o *open) int64 {
 }
 
 func (p *Process) sendTo(c *call, o *open) int64 {
-	return p.send(c, o, netip.Addr{}, c.in[0], c.in[1], c.int(3))
+	return p.send(c, o, sockets.Envelope{}, c.in[0], c.in[1], c.int(3))
 }
 
-func (p *Process) send(c *call, o *open, source netip.Addr, b, address []byte, flags int) int64 {
+func (p *Process) send(c *call, o *open, envelope sockets.Envelope, b, address []byte, flags int) int64 {
 	var to sockets.Address
 	if len(address) > 0 {
 		var errno linux.Errno
@@ -171,10 +171,12 @@ func (p *Process) send(c *call, o *open, source netip.Addr, b, address []byte, f
 		return p.lackPart(c, "with MSG_OOB")
 	case flags&msgFastOpen != 0 && p.revised(): // as with tcp_fastopen = 0
 		return failure(linux.EOPNOTSUPP)
+	case flags&msgMore != 0 && o.socket.IsUDP() && !p.config.IgnoresCalls: // it would join datagrams
+		return p.refuse(c, linux.EOPNOTSUPP)
 	case waits && (len(address) == 0 || o.socket.IsTCP()) && p.writesAll(o, b):
 		n = p.writeAll(c, o, b)
 	default:
-		n = outcome(o.socket.SendFrom(source, b, to))
+		n = outcome(o.socket.SendIn(envelope, b, to))
 		o.full = o.full || n < int64(len(b))
 		if waits {
 			n = p.block(c, o, sockets.Sending, n)
@@ -231,7 +233,7 @@ func (p *Process) sendWith(c *call, o *open, flags int) int64 {
 	if hasRights(control) && !p.isGoProgram() && o.socket.CanEnclose() && word(m, messageName) == 0 {
 		return p.sendRights(c, o, control, flags)
 	}
-	source, errno := o.socket.SourceIn(control)
+	envelope, errno := o.socket.EnvelopeIn(control)
 	if errno == linux.EOPNOTSUPP && p.thread != nil {
 		return p.lackPart(c, "with a control message such as SCM_RIGHTS")
 	} else if errno != 0 {
@@ -242,7 +244,7 @@ func (p *Process) sendWith(c *call, o *open, flags int) int64 {
 	if at := word(m, messageName); at != 0 {
 		address = p.fetch(at, int64(int32(word(m, messageNameLength))))
 	}
-	return p.send(c, o, source, b, address, flags)
+	return p.send(c, o, envelope, b, address, flags)
 }
 
 // gather returns the bytes of a struct msghdr.

@@ -108,7 +108,7 @@ func (fs *FS) changed(n *inode, size, stored int64) {
 	if fs.config.Now()/tick != n.modified/tick {
 		n.touched = fs.changes
 	}
-	n.dirty, n.modified = true, fs.config.Now()
+	n.dirty, n.modified, n.changed = true, fs.config.Now(), fs.config.Now()
 	now := n.data.Size()
 	fs.large = fs.large || now > maxSize/2 || n.data.Stored() > disk.MaxFile/2
 	if now != size || n.data.Stored() != stored {

@@ -14,11 +14,12 @@ type inode struct {
 	number   uint64
 	mode     uint32
 	owner    linux.User
-	ofSystem bool // it belongs to root, whichever user the processes have
-	modified int64
+	ofSystem bool        // it belongs to root, whichever user the processes have
 	data     disk.Sparse // empty unless it is a file
 	unloaded []byte      // the content in place of data, see PutLazily
 	target   string      // of a symbolic link
+
+	accessed, modified, changed int64 // see linux.Stat
 
 	names   entries // of a directory: what processes see
 	durable entries // and what survives any power loss
@@ -62,7 +63,8 @@ func (fs *FS) newInode(mode uint32) (*inode, linux.Errno) {
 		return nil, errnoOf(err)
 	}
 	fs.last++
-	n := &inode{number: fs.last + 1, mode: mode, owner: fs.config.User, modified: fs.config.Now(), data: data, grown: fs.changes + 1}
+	n := &inode{number: fs.last + 1, mode: mode, owner: fs.config.User, accessed: fs.config.Now(), data: data, grown: fs.changes + 1}
+	n.modified, n.changed = n.accessed, n.accessed
 	fs.inodes = append(fs.inodes, n)
 	return n, 0
 }
@@ -98,7 +100,8 @@ func (fs *FS) closed(f *File) {
 func (n *inode) unused() bool { return n.links == 0 && len(n.opened) == 0 }
 
 func (n *inode) stat() linux.Stat {
-	s := linux.Stat{Inode: n.number, Mode: n.mode, Owner: n.owner, Links: n.links, Size: n.data.Size() + int64(len(n.unloaded)), Modified: n.modified}
+	s := linux.Stat{Inode: n.number, Mode: n.mode, Owner: n.owner, Links: n.links, Size: n.data.Size() + int64(len(n.unloaded))}
+	s.Accessed, s.Modified, s.Changed = n.accessed, n.modified, n.changed
 	switch {
 	case n.isLink():
 		s.Size = int64(len(n.target))

@@ -50,7 +50,7 @@ func (fs *FS) change(c change) {
 	for _, n := range c.inodes() {
 		if n != nil {
 			n.holds++
-			n.touched = c.number
+			n.touched, n.changed = c.number, fs.config.Now()
 		}
 	}
 	for _, f := range c.inode.opened {

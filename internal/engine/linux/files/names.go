@@ -1,6 +1,7 @@
 package files
 
 import (
+	"math"
 	"strings"
 
 	"raftsim/internal/engine/linux"
@@ -218,24 +219,37 @@ func (fs *FS) chmod(n *inode, s slot, mode uint32) linux.Errno {
 		return errno
 	}
 	n.mode, n.touched = n.mode&linux.ModeType|mode&permissions, fs.changes
+	n.changed = fs.config.Now()
 	n.notifyAt(s, inAttrib)
 	return 0
 }
 
-// SetModified is utimensat(2) for the time of the last change.
-func (fs *FS) SetModified(dir *File, path string, follow bool, at int64) linux.Errno {
+// Times has those that a program can set, in nanoseconds since 1970, or Omit.
+type Times struct{ Accessed, Modified int64 }
+
+// Omit leaves a time as it is.
+const Omit = math.MinInt64
+
+// SetTimes is utimensat(2).
+func (fs *FS) SetTimes(dir *File, path string, follow bool, t Times) linux.Errno {
 	n, s, errno := fs.findSlot(dir, path, follow)
 	if errno == 0 {
-		errno = fs.setModified(n, s, at)
+		errno = fs.setTimes(n, s, t)
 	}
 	return errno
 }
 
-func (fs *FS) setModified(n *inode, s slot, at int64) linux.Errno {
+func (fs *FS) setTimes(n *inode, s slot, t Times) linux.Errno {
 	if errno := fs.permitOwner(n); errno != 0 {
 		return errno
 	}
-	n.modified, n.touched = at, fs.changes
+	if t.Accessed != Omit {
+		n.accessed = t.Accessed
+	}
+	if t.Modified != Omit {
+		n.modified = t.Modified
+	}
+	n.changed, n.touched = fs.config.Now(), fs.changes
 	n.notifyAt(s, inAttrib)
 	return 0
 }

@@ -417,7 +417,7 @@ var calls = []call{
 	{"times", func(o *oracle) {
 		dir, path := o.path()
 		flags, at := pick(o, "flags", 0, unix.AT_SYMLINK_NOFOLLOW), unix.Timespec{Sec: 1 << 30}
-		if o.agree(unix.UtimesNanoAt(dir.fd, path, []unix.Timespec{at, at}, flags), o.SetModified(dir.File, path, flags == 0, at.Nano())) {
+		if o.agree(unix.UtimesNanoAt(dir.fd, path, []unix.Timespec{at, at}, flags), o.SetTimes(dir.File, path, flags == 0, Times{Accessed: at.Nano(), Modified: at.Nano()})) {
 			var want unix.Stat_t
 			got, errno := o.Stat(dir.File, path, flags == 0)
 			o.agree(unix.Fstatat(dir.fd, path, &want, flags), errno)

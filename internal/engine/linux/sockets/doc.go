@@ -29,10 +29,13 @@
 //   - Close never waits, whatever SO_LINGER says.
 //   - With SO_REUSEPORT, the oldest socket gets all connections or datagrams.
 //   - Two sockets that dial each other are both refused.
-//   - Options that tune packets, such as TCP_CORK, TCP_DEFER_ACCEPT and TCP_FASTOPEN, only keep their value.
-//     TCP_INFO has only the state.
-//   - There is no urgent data, broadcast or multicast. There are no raw sockets. The only control messages are
-//     IP_PKTINFO and IPV6_PKTINFO.
+//   - Some options only keep their value. Linux, too, skips TCP_DEFER_ACCEPT with SYN cookies, and TCP_FASTOPEN without a
+//     cookie of its own. SO_PRIORITY, SO_MARK, SO_BUSY_POLL, TCP_QUICKACK, TCP_THIN_LINEAR_TIMEOUTS, TCP_WINDOW_CLAMP and MSG_MORE
+//     only change when TCP sends, or need rules of the network. TCP_INFO has only the state.
+//   - IP_RECVERR reports errors, but their queue stays empty, as if the receive buffer were full.
+//   - A socket can bind a foreign address with IP_FREEBIND or IP_TRANSPARENT, but cannot send from it.
+//   - There is no urgent data, broadcast or multicast. There are no raw sockets. The only control messages are those for the
+//     addresses, the traffic class and the hop limit of a datagram.
 //   - TCP dials get their ports in turn. Other ephemeral ports are drawn, but differ from each other and from those of dials.
 //
 // # Names of packets

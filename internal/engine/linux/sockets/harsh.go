@@ -11,8 +11,8 @@ import (
 // SmallestSendBuffer is the least that Linux gives a socket, in bytes.
 const SmallestSendBuffer = 4608
 
-// twoFullSegments is the data on Ethernet, in bytes, after which Linux does not delay its acknowledgement.
-const twoFullSegments = 2 * 1448
+// fullSegment is the data of a segment on Ethernet, in bytes. After two of them, Linux does not delay its acknowledgement.
+const fullSegment = 1448
 
 // Write is a write to another machine.
 type Write struct {
@@ -70,7 +70,7 @@ func (t *tcp) growSendBuffer() {
 func (t *tcp) ackThreshold() uint64 {
 	quarter := uint64(t.number(optionReceiveBuffer) / 4)
 	if t.stack.config.QuickAcks {
-		return min(quarter, twoFullSegments)
+		return min(quarter, 2*fullSegment)
 	}
 	return quarter
 }

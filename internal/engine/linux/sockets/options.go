@@ -31,39 +31,38 @@ const (
 	optionPacketInfo6
 	optionReceiveTimeout // both in milliseconds
 	optionSendTimeout
-	// Programs can set and read these, but they change nothing: segments and acknowledgements always leave at once,
-	// the network has neither routers nor broadcasts, and their control messages do not arrive.
 	optionNoDelay
-	optionBroadcast
+	optionCork
+	optionUnsentLimit
+	optionLingerAfterClose
+	optionLatePort
+	optionFreeBind
+	optionTransparent
 	optionTypeOfService
 	optionTimeToLive
-	optionPriority
-	optionMark
-	optionCork
-	optionDeferAccept
-	optionQuickAck
-	optionFastOpen
-	optionUnsentLimit
 	optionDiscoverMTU
 	optionReceiveErrors
 	optionReceiveTimeToLive
 	optionReceiveTypeOfService
-	optionLatePort
-	optionFreeBind
-	optionTransparent
-	optionBusyPoll
-	optionFastOpenConnect
-	optionThinTimeouts
-	optionWindowClamp
-	optionLingerAfterClose
+	optionClass
 	optionHops
-	optionMulticastHops // Java sets it on each UDP socket
 	optionDiscoverMTU6
+	optionNoFragments
 	optionReceiveErrors6
 	optionReceiveHops
-	optionNoFragments
 	optionReceiveClass
-	optionClass
+	// These only keep their value. The package comment says why Linux can do the same.
+	optionBroadcast
+	optionMulticastHops // Java sets it on each UDP socket
+	optionPriority
+	optionMark
+	optionDeferAccept
+	optionQuickAck
+	optionFastOpen
+	optionFastOpenConnect
+	optionBusyPoll
+	optionThinTimeouts
+	optionWindowClamp
 	optionsEnd
 )
 
@@ -119,7 +118,7 @@ var rules = [...]rule{
 	{level: levelSocket, name: 33, option: optionReceiveBuffer, lowest: 2304, highest: math.MaxInt32 - 1, privileged: "SO_RCVBUFFORCE"},
 	{level: levelSocket, name: 36, option: optionMark, lowest: math.MinInt32, highest: math.MaxInt32, privileged: "SO_MARK"},
 	{level: levelTCP, name: 1, option: optionNoDelay, flag: true},
-	{level: levelTCP, name: 3, option: optionCork, flag: true, ignored: "TCP_CORK"},
+	{level: levelTCP, name: 3, option: optionCork, flag: true},
 	{level: levelTCP, name: 4, option: optionKeepIdle, lowest: 1, highest: 32767},
 	{level: levelTCP, name: 5, option: optionKeepInterval, lowest: 1, highest: 32767},
 	{level: levelTCP, name: 6, option: optionKeepCount, lowest: 1, highest: 127},
@@ -128,32 +127,32 @@ var rules = [...]rule{
 	{level: levelTCP, name: 12, option: optionQuickAck, flag: true},
 	{level: levelTCP, name: 18, option: optionUserTimeout, highest: math.MaxInt32},
 	{level: levelTCP, name: 23, option: optionFastOpen, highest: math.MaxInt32, ignored: "TCP_FASTOPEN"},
-	{level: levelTCP, name: 25, option: optionUnsentLimit, lowest: math.MinInt32, highest: math.MaxInt32, ignored: "TCP_NOTSENT_LOWAT"},
-	{level: levelIP, name: 1, option: optionTypeOfService, highest: 255, ignored: "IP_TOS"},
-	{level: levelIP, name: 2, option: optionTimeToLive, lowest: 1, highest: 255, ignored: "IP_TTL"},
+	{level: levelTCP, name: 25, option: optionUnsentLimit, lowest: math.MinInt32, highest: math.MaxInt32},
+	{level: levelIP, name: 1, option: optionTypeOfService, highest: 255},
+	{level: levelIP, name: 2, option: optionTimeToLive, lowest: 1, highest: 255},
 	{level: levelIP, name: 8, option: optionPacketInfo, flag: true},
-	{level: levelIP, name: 10, option: optionDiscoverMTU, highest: 5, ignored: "IP_MTU_DISCOVER"},
+	{level: levelIP, name: 10, option: optionDiscoverMTU, highest: 5},
 	{level: levelIP, name: 11, option: optionReceiveErrors, flag: true, ignored: "IP_RECVERR"},
-	{level: levelIP, name: 12, option: optionReceiveTimeToLive, flag: true, ignored: "IP_RECVTTL"},
-	{level: levelIP, name: 13, option: optionReceiveTypeOfService, flag: true, ignored: "IP_RECVTOS"},
-	{level: levelIP, name: 24, option: optionLatePort, flag: true, ignored: "IP_BIND_ADDRESS_NO_PORT"},
-	{level: levelIP, name: 15, option: optionFreeBind, flag: true, ignored: "IP_FREEBIND"},
-	{level: levelIP, name: 19, option: optionTransparent, flag: true, ignored: "IP_TRANSPARENT", privileged: "IP_TRANSPARENT"},
+	{level: levelIP, name: 12, option: optionReceiveTimeToLive, flag: true},
+	{level: levelIP, name: 13, option: optionReceiveTypeOfService, flag: true},
+	{level: levelIP, name: 24, option: optionLatePort, flag: true},
+	{level: levelIP, name: 15, option: optionFreeBind, flag: true},
+	{level: levelIP, name: 19, option: optionTransparent, flag: true, privileged: "IP_TRANSPARENT"},
 	{level: levelSocket, name: 46, option: optionBusyPoll, highest: math.MaxInt32},
-	{level: levelTCP, name: 8, option: optionLingerAfterClose, lowest: math.MinInt32, highest: math.MaxInt32, ignored: "TCP_LINGER2"},
+	{level: levelTCP, name: 8, option: optionLingerAfterClose, lowest: math.MinInt32, highest: math.MaxInt32},
 	{level: levelTCP, name: 10, option: optionWindowClamp, highest: math.MaxInt32, ignored: "TCP_WINDOW_CLAMP"},
 	{level: levelTCP, name: 16, option: optionThinTimeouts, flag: true},
 	{level: levelTCP, name: 30, option: optionFastOpenConnect, flag: true, ignored: "TCP_FASTOPEN_CONNECT"},
-	{level: levelIPv6, name: 16, option: optionHops, lowest: -1, highest: 255, ignored: "IPV6_UNICAST_HOPS"},
+	{level: levelIPv6, name: 16, option: optionHops, lowest: -1, highest: 255},
 	{level: levelIPv6, name: 18, option: optionMulticastHops, lowest: -1, highest: 255},
-	{level: levelIPv6, name: 23, option: optionDiscoverMTU6, highest: 5, ignored: "IPV6_MTU_DISCOVER"},
+	{level: levelIPv6, name: 23, option: optionDiscoverMTU6, highest: 5},
 	{level: levelIPv6, name: 25, option: optionReceiveErrors6, flag: true, ignored: "IPV6_RECVERR"},
 	{level: levelIPv6, name: ipv6Only, option: optionOnlyIPv6, flag: true},
 	{level: levelIPv6, name: 49, option: optionPacketInfo6, flag: true},
-	{level: levelIPv6, name: 51, option: optionReceiveHops, flag: true, ignored: "IPV6_RECVHOPLIMIT"},
-	{level: levelIPv6, name: 62, option: optionNoFragments, flag: true, ignored: "IPV6_DONTFRAG"},
-	{level: levelIPv6, name: 66, option: optionReceiveClass, flag: true, ignored: "IPV6_RECVTCLASS"},
-	{level: levelIPv6, name: 67, option: optionClass, lowest: -1, highest: 255, ignored: "IPV6_TCLASS"},
+	{level: levelIPv6, name: 51, option: optionReceiveHops, flag: true},
+	{level: levelIPv6, name: 62, option: optionNoFragments, flag: true},
+	{level: levelIPv6, name: 66, option: optionReceiveClass, flag: true},
+	{level: levelIPv6, name: 67, option: optionClass, lowest: -1, highest: 255},
 }
 
 const (
@@ -164,7 +163,7 @@ const (
 
 func defaults(family, kind int) [optionsEnd]int32 {
 	values := [optionsEnd]int32{
-		optionSendBuffer: usualBuffer, optionReceiveBuffer: usualBuffer, optionTimeToLive: 64, optionHops: 64, optionDiscoverMTU6: 1,
+		optionSendBuffer: usualBuffer, optionReceiveBuffer: usualBuffer, optionTimeToLive: usualHops, optionHops: usualHops, optionDiscoverMTU6: 1,
 		optionKeepIdle: 7200, optionKeepInterval: 75, optionKeepCount: 9, optionSynCount: 6, optionQuickAck: 1, optionDiscoverMTU: 1,
 		optionMulticastHops: 1,
 	}
@@ -251,12 +250,17 @@ func (k *Socket) SetOption(level, name int, value []byte) linux.Errno {
 		k.options[optionLingerSeconds] = int32(binary.LittleEndian.Uint32(value[4:]))
 	}
 	if t, ok := k.protocol.(*tcp); ok && t.state == stateOpen {
+		if r.option == optionCork && n == 0 || r.option == optionNoDelay && n != 0 {
+			t.uncork()
+		}
 		t.reopen()
 		t.touch()
 		k.stack.settle()
 	}
 	if r.option == optionSendBuffer {
 		k.options[optionOwnSendBuffer] = 1
+	}
+	if r.option == optionSendBuffer || r.option == optionUnsentLimit {
 		k.notify()
 	}
 	return 0

@@ -43,7 +43,7 @@ type packet struct {
 	dial, answer uint32
 	position     uint64 // of the first byte of data
 	confirmed    uint64 // all positions below have arrived at the sender
-	window       uint32 // how many bytes after confirmed the sender takes
+	window       uint32 // how many bytes after confirmed the sender takes; of a datagram: its marks
 	data         []byte
 }
 

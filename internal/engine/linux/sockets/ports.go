@@ -24,18 +24,21 @@ type ports struct {
 // bind is bind(2) for a socket that has no port.
 func (ps *ports) bind(k *Socket, a Address) linux.Errno {
 	ip := a.IP.Addr()
+	takesAnyAddress := k.on(optionFreeBind) || k.on(optionTransparent)
 	switch {
 	case k.family == AF_INET6 && a.Family == AF_INET, ip.Is4() && k.on(optionOnlyIPv6):
 		return linux.EINVAL
 	case a.Family != k.family:
 		return linux.EAFNOSUPPORT
-	case !ip.IsUnspecified() && !k.stack.owns(ip):
+	case !ip.IsUnspecified() && !k.stack.owns(ip) && !takesAnyAddress:
 		k.stack.noteOutside(ip)
 		return linux.EADDRNOTAVAIL
 	case !k.stack.permitsPort(a.IP.Port()):
 		return linux.EACCES
 	case k.bound:
 		return linux.EINVAL
+	case a.IP.Port() == 0 && k.on(optionLatePort):
+		k.local = a.IP
 	case !ps.take(k, a.IP):
 		k.forgetAddress()
 		return linux.EADDRINUSE

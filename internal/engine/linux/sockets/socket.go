@@ -254,6 +254,9 @@ func (k *Socket) IsListening() bool { return k.listening }
 // IsTCP reports whether k has the options of TCP.
 func (k *Socket) IsTCP() bool { return k.hasLevel(levelTCP) }
 
+// IsUDP reports whether k sends datagrams over IP.
+func (k *Socket) IsUDP() bool { return k.kind == SOCK_DGRAM && k.family != AF_UNIX }
+
 // Peek returns the bytes that reads will return next, until the next call or event of the stack. It returns nil
 // unless k is a stream. If wait is true, a read after those bytes returns EAGAIN, whatever the process reads and
 // writes before it. So wait is false if the other end is on this machine.

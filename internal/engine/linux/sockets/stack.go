@@ -183,6 +183,8 @@ func (k *Socket) route(from netip.Addr, a Address) (source netip.Addr, to netip.
 	switch {
 	case s.locate(ip) == 0, ip.Is4() && (k.on(optionOnlyIPv6) || from == netip.IPv6Loopback()):
 		err = linux.ENETUNREACH
+	case !from.IsUnspecified() && !s.owns(from): // after IP_FREEBIND
+		err = linux.ENETUNREACH
 	case ip.Is6() && from.Is4():
 		err = linux.EAFNOSUPPORT
 	case ip.Is6():

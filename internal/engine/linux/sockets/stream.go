@@ -21,6 +21,7 @@ type sender struct {
 	endSent     bool
 	// After a loss: all below suspect was under way then, and the last retransmission ended at resent.
 	suspect, resent uint64
+	uncorked        uint64 // TCP_CORK holds back nothing below
 }
 
 // receiver is the half of a connection that receives.
@@ -36,10 +37,25 @@ type receiver struct {
 }
 
 // room returns how many bytes the program may write.
-func (t *tcp) room() int { return max(0, t.number(optionSendBuffer)-t.unconfirmed.size()) }
+func (t *tcp) room() int {
+	if most := t.number(optionUnsentLimit); most > 0 {
+		return min(t.freeBuffer(), max(0, most+int(int64(t.limit-t.end()))))
+	}
+	return t.freeBuffer()
+}
+
+func (t *tcp) freeBuffer() int { return max(0, t.number(optionSendBuffer)-t.unconfirmed.size()) }
 
 // isWritable is POLLOUT. As on Linux, a third of the buffer must be free, so a small write after a poll does not wait.
-func (t *tcp) isWritable() bool { return t.room() >= t.unconfirmed.size()/2 }
+func (t *tcp) isWritable() bool {
+	return t.freeBuffer() >= t.unconfirmed.size()/2 && !t.hasMuchUnsent()
+}
+
+// hasMuchUnsent reports whether the unsent bytes have reached TCP_NOTSENT_LOWAT.
+func (t *tcp) hasMuchUnsent() bool {
+	most := t.number(optionUnsentLimit)
+	return most > 0 && t.end() >= t.next+uint64(most)
+}
 
 func (t *tcp) endConfirmed() bool { return t.endSent && t.confirmed == t.next }
 
@@ -81,6 +97,7 @@ func (t *tcp) push() {
 	t.touch()
 	for !t.endSent && (t.splitAt == 0 || t.next < t.splitAt) {
 		unsent := t.unconfirmed.bytes()[t.next-t.confirmed:]
+		unsent = unsent[:len(unsent)-t.corked()]
 		n := min(len(unsent), largestSegment, int(t.limit-t.next))
 		if t.splitAt != 0 {
 			n = min(n, int(t.splitAt-t.next))
@@ -95,7 +112,7 @@ func (t *tcp) push() {
 		if !t.underWay() {
 			t.startTimer(t.timeout())
 		}
-		kind, position := packetData, t.next
+		kind, position, hadMuch := packetData, t.next, t.hasMuchUnsent()
 		if t.next += uint64(n); end {
 			kind, t.endSent = packetClose, true
 			t.next++
@@ -104,6 +121,28 @@ func (t *tcp) push() {
 			t.timed, t.timedAt = t.next, t.stack.now()
 		}
 		t.transmit(kind, position, unsent[:n], end)
+		if hadMuch && t.isWritable() {
+			t.notify()
+		}
+	}
+}
+
+// corked returns how many bytes TCP_CORK holds back, because they do not fill a segment. It starts the timer that lets them go.
+func (t *tcp) corked() int {
+	if !t.on(optionCork) || t.ending || t.freeBuffer() == 0 {
+		return 0
+	}
+	held := min((t.end()-t.next)%fullSegment, t.end()-t.uncorked)
+	if held > 0 && t.uncorkAt == 0 {
+		t.uncorkAt = t.stack.now().Add(longestCork)
+	}
+	return int(held)
+}
+
+func (t *tcp) uncork() {
+	if t.uncorkAt != 0 {
+		t.uncorked, t.uncorkAt = t.end(), 0
+		t.push()
 	}
 }
 
@@ -127,7 +166,7 @@ func (t *tcp) confirm(p *packet) {
 	t.limit = max(t.limit, p.confirmed+uint64(p.window))
 	if p.confirmed > t.confirmed {
 		wasWritable := t.isWritable()
-		if t.room() == 0 {
+		if t.freeBuffer() == 0 {
 			t.growSendBuffer()
 		}
 		t.unconfirmed.drop(min(int(p.confirmed-t.confirmed), t.unconfirmed.size()))

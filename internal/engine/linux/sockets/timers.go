@@ -13,6 +13,7 @@ const (
 	shortestTimeout = 200 * time.Millisecond
 	longestTimeout  = 2 * time.Minute
 	ackDelay        = 40 * time.Millisecond
+	longestCork     = 200 * time.Millisecond
 	finTimeout      = time.Minute // tcp_fin_timeout, and the length of TIME-WAIT
 
 	answerRetries = 5  // tcp_synack_retries
@@ -25,11 +26,12 @@ const (
 // timers has the times of a connection. A deadline of 0 is not set.
 type timers struct {
 	// retryAt is when the connection repeats its SYN, SYN-ACK or data, or probes a closed window.
-	retryAt sim.Time
-	pause   time.Duration // before retryAt; it doubles with each retry
-	retries int
-	since   sim.Time // when the connection last got on
-	ackAt   sim.Time
+	retryAt  sim.Time
+	pause    time.Duration // before retryAt; it doubles with each retry
+	retries  int
+	since    sim.Time // when the connection last got on
+	ackAt    sim.Time
+	uncorkAt sim.Time
 
 	heardAt  sim.Time // when the last segment arrived
 	probes   int      // since then
@@ -83,14 +85,13 @@ func (t *tcp) due() sim.Time {
 		return sim.Never
 	}
 	due := min(t.giveUpAt(), t.keepAliveAt())
-	if t.retryAt != 0 {
-		due = min(due, t.retryAt)
+	for _, at := range [...]sim.Time{t.retryAt, t.ackAt, t.uncorkAt} {
+		if at != 0 {
+			due = min(due, at)
+		}
 	}
 	if t.splitAt != 0 {
 		due = min(due, t.restAt)
-	}
-	if t.ackAt != 0 {
-		due = min(due, t.ackAt)
 	}
 	return due
 }
@@ -98,6 +99,8 @@ func (t *tcp) due() sim.Time {
 // giveUpAt returns when the connection ends unless it gets on. Limits that count retries are in wake.
 func (t *tcp) giveUpAt() sim.Time {
 	switch {
+	case t.orphan && t.endConfirmed() && t.on(optionLingerAfterClose):
+		return t.heardAt.Add(max(t.seconds(optionLingerAfterClose), 1))
 	case t.orphan && t.endConfirmed():
 		return t.heardAt.Add(finTimeout)
 	case t.retries == 0 || t.state == stateAnswering:
@@ -131,6 +134,8 @@ func (t *tcp) wake(now sim.Time) {
 	case t.splitAt != 0 && t.restAt <= now:
 		t.splitAt = 0
 		t.push()
+	case t.uncorkAt != 0 && t.uncorkAt <= now:
+		t.uncork()
 	case t.retryAt != 0 && t.retryAt <= now:
 		t.retry(now)
 	case t.keepAliveAt() <= now:

@@ -1,6 +1,7 @@
 package sockets
 
 import (
+	"cmp"
 	"encoding/binary"
 	"net/netip"
 	"slices"
@@ -14,9 +15,11 @@ const (
 	largestIPv6Datagram = 65527
 	// datagramCost is roughly what Linux charges a receive buffer for a datagram, besides its data.
 	datagramCost = 768
-	// datagramHead is the size of both addresses and the length. They precede each datagram in
+	// datagramHead is the size of both addresses, the length and the marks. They precede each datagram in
 	// Socket.received.
-	datagramHead = 2*endpointSize + 2
+	datagramHead = 2*endpointSize + 2 + marksSize
+	// These fit into one packet.
+	largestOnEthernet, largestOnIPv6Loopback = 1472, 65488
 )
 
 // These are the size of the head of a DNS message, and flags in its second word.
@@ -32,6 +35,7 @@ type udp struct {
 	Socket
 	datagrams   int        // in received
 	destination netip.Addr // of the last datagram that the program has got
+	marks       marks      // the same
 }
 
 func (u *udp) bind(a Address) linux.Errno { return u.stack.udpPorts.bind(&u.Socket, a) }
@@ -69,9 +73,9 @@ func (u *udp) shutdown(read, write bool) linux.Errno {
 	return 0
 }
 
-func (u *udp) send(p []byte, a Address) (int, linux.Errno) { return u.sendFrom(u.local.Addr(), p, a) }
+func (u *udp) send(p []byte, a Address) (int, linux.Errno) { return u.sendIn(Envelope{}, p, a) }
 
-func (u *udp) sendFrom(from netip.Addr, p []byte, a Address) (int, linux.Errno) {
+func (u *udp) sendIn(e Envelope, p []byte, a Address) (int, linux.Errno) {
 	s := u.stack
 	switch {
 	case !s.udpPorts.ensure(&u.Socket):
@@ -83,27 +87,51 @@ func (u *udp) sendFrom(from netip.Addr, p []byte, a Address) (int, linux.Errno) 
 	case a.IP.IsValid() && a.IP.Port() == 0:
 		return 0, linux.EINVAL
 	}
-	source, to, err := u.route(from, a)
+	source, to, err := u.route(cmp.Or(e.source, u.local.Addr()), a)
 	switch {
 	case err != 0:
 		s.noteOutside(to.Addr())
 		return 0, err
-	case len(p) > largestIPv6Datagram, len(p) > largestDatagram && source.Is4():
+	case len(p) > u.largestTo(to.Addr()):
 		return 0, linux.EMSGSIZE
 	case u.err != 0 || u.shutWrite:
 		return 0, u.takeError(linux.EPIPE)
 	}
 	machine := s.locate(to.Addr())
-	s.transmit(machine, &packet{kind: packetDatagram, from: netip.AddrPortFrom(source, u.local.Port()), to: to, data: p})
+	from := netip.AddrPortFrom(source, u.local.Port())
+	s.transmit(machine, &packet{kind: packetDatagram, from: from, to: to, window: uint32(u.marksFor(e, source)), data: p})
 	s.wrote(machine)
 	return len(p), 0
 }
 
-// receiveDatagram takes a datagram, or the news that one has found no socket. Only a connected socket hears that.
+// largestTo returns the size of the largest datagram to an address. A socket can forbid fragments.
+func (u *udp) largestTo(ip netip.Addr) int {
+	const firstWithout, lastWithout = 2, 4 // IP_PMTUDISC_DO, _PROBE and _INTERFACE
+	forbids := func(o option) bool { return firstWithout <= u.number(o) && u.number(o) <= lastWithout }
+	switch {
+	case ip.Is6() && (forbids(optionDiscoverMTU6) || u.on(optionNoFragments)):
+		return largestOnIPv6Loopback
+	case ip.Is6():
+		return largestIPv6Datagram
+	case forbids(optionDiscoverMTU) && !u.stack.owns(ip):
+		return largestOnEthernet
+	}
+	return largestDatagram
+}
+
+// hearsOfErrors reports whether a socket learns that its datagram from an address has found no socket.
+func (k *Socket) hearsOfErrors(from netip.Addr) bool {
+	if from.Is6() {
+		return k.peer.IsValid() || k.on(optionReceiveErrors6)
+	}
+	return k.peer.IsValid() || k.on(optionReceiveErrors)
+}
+
+// receiveDatagram takes a datagram, or the news that one has found no socket.
 func (s *Stack) receiveDatagram(p *packet) {
 	switch k := s.udpPorts.receiver(p); {
 	case p.kind == packetUnreachable:
-		if k != nil && k.peer.IsValid() {
+		if k != nil && k.hearsOfErrors(p.to.Addr()) {
 			k.err = linux.ECONNREFUSED
 			k.notify()
 		}
@@ -147,12 +175,13 @@ func nameIn(question []byte) string {
 
 // take keeps a datagram for the program, unless the buffer is full.
 func (u *udp) take(p *packet) {
-	if u.received.size()+u.datagrams*(datagramCost-endpointSize) > u.number(optionReceiveBuffer) { // the cost includes the destination
+	if u.received.size()+u.datagrams*(datagramCost-endpointSize-marksSize) > u.number(optionReceiveBuffer) { // the cost includes these
 		return
 	}
 	var head [datagramHead]byte
 	addresses := appendEndpoint(appendEndpoint(head[:0], p.from), p.to)
-	u.received.push(binary.LittleEndian.AppendUint16(addresses, uint16(len(p.data))))
+	le := binary.LittleEndian
+	u.received.push(le.AppendUint16(le.AppendUint16(addresses, uint16(len(p.data))), uint16(p.window)))
 	u.received.push(p.data)
 	u.datagrams++
 	u.notify()
@@ -166,6 +195,7 @@ func (u *udp) receive(p []byte, peek bool) (n int, from Address, cut bool, err l
 	size := u.firstSize()
 	n, from = copy(p, first[datagramHead:][:size]), u.address(decodeEndpoint(first))
 	u.destination = decodeEndpoint(first[endpointSize:]).Addr()
+	u.marks = marks(binary.LittleEndian.Uint16(first[datagramHead-marksSize:]))
 	if !peek {
 		u.received.drop(datagramHead + size)
 		u.datagrams--

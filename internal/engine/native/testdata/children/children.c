@@ -344,7 +344,8 @@ static void identities(void) {
 static void refusals(void) {
 	int fd = open("file", O_RDWR | O_CREAT, 0600);
 	SHOW(madvise(newWord(), 4096, MADV_WIPEONFORK) + madvise(newWord(), 4096, MADV_DONTFORK) + setuid(7) + setgid(7) + fchown(fd, 7, 7) +
-		setrlimit(RLIMIT_FSIZE, &(struct rlimit){1, 1}) + (long)mmap(0, 4096, RW, MAP_SHARED_VALIDATE | MAP_SYNC, fd, 0));
+		setrlimit(RLIMIT_STACK, &(struct rlimit){8 << 20, 8 << 20}) + setrlimit(RLIMIT_STACK, &(struct rlimit){1 << 20, 1 << 20}) +
+		setrlimit(RLIMIT_SIGPENDING, &(struct rlimit){1, 1}) + setrlimit(RLIMIT_FSIZE, &(struct rlimit){1, 1}) + (long)mmap(0, 4096, RW, MAP_SHARED_VALIDATE | MAP_SYNC, fd, 0));
 }
 
 // robust ends with a robust mutex of a file.
