@@ -79,7 +79,6 @@ type Behaviour struct {
 	EndsAtOnce      bool // a run can end after any turn of a process, and not only at a look of the referee
 	EndsHangs       bool // without -timeout, a Go test that hangs beside other goroutines fails after ten minutes
 	FaultsEndWork   bool // the work of a process that a fault has ended does not count as endless
-	AcceptsPanics   bool // a goroutine may panic right after its own error of the disk
 	ReadErrorsEnd   bool // the read errors of disks end with the faults
 
 	// The search.
@@ -143,7 +142,6 @@ func Of(k Keys) Behaviour {
 		RareHistories:    k.Version >= 10,
 		HarshProcesses:   k.Version >= 10,
 		RefusesCalls:     k.Version >= 10,
-		AcceptsPanics:    k.Version >= 10,
 		Capabilities:     k.Version >= 9,
 		EnvOfContainer:   k.Version >= 9,
 		FaultsEndWork:    k.Version >= 9,

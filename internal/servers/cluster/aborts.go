@@ -1,15 +1,17 @@
 package cluster
 
-// Many servers abort on purpose after an error of their disk. The kernel knows which thread got the error, and which one sent
+// Many servers abort on purpose after a failed sync or write. The kernel knows which thread got the error, and which one sent
 // SIGABRT, ran into a trap or panicked. If that is one thread, and it has only logged in between, the error is the cause. For any
 // other abort, the user says with may_exit whether that is the plan.
 
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/native"
@@ -20,11 +22,23 @@ import (
 func (n *node) watchGoroutines(l *life, c *native.Config) {
 	l.reactions = &threads{node: n, living: map[int64]*thread{}, pause: int64(5 * time.Millisecond)}
 	c.Threads = l.reactions
+	c.Output = func(b []byte) {
+		l.reactions.noteWriteInGo("", b)
+		n.written(l, b)
+	}
 	c.FileWritten = func(name string, b []byte) {
-		if n.up() && len(b) > 0 && l.trouble.now(n) < l.reactions.errorUntil {
-			l.reactions.noteWrite(name, b)
-		}
+		l.reactions.noteWriteInGo(name, b)
 		n.fileWritten(l, name, b)
+	}
+}
+
+func (ts *threads) noteWriteInGo(file string, text []byte) {
+	if !ts.node.up() || len(text) == 0 || ts.errorUntil == 0 || ts.now() >= ts.errorUntil {
+		return
+	}
+	ts.noteWrite(file, text)
+	if ts.now() < ts.current().reactsUntil && len(ts.logged) < outputKept {
+		ts.logged = append(ts.logged, text...)
 	}
 }
 
@@ -37,10 +51,14 @@ func (ts *threads) GetsDiskError(id int64) {
 		for _, t := range ts.living {
 			t.sinceError = nil
 		}
+		ts.logged = nil
 	}
 	ts.errorUntil = ts.node.life.trouble.limit(ts.node)
 	t := ts.withID(id)
 	t.errorUntil, t.reactsUntil = ts.errorUntil, ts.now()+ts.pause
+	if hasFailedRead := ts.node.Disk.Stats().ReadErrors > ts.node.life.trouble.seen.ReadErrors; hasFailedRead {
+		t.reactsUntil = 0 // it may log that, go on without the data, and fail for the lack of it
+	}
 	t.goroutine = ts.node.life.process.GoroutineID(id)
 }
 
@@ -78,6 +96,21 @@ func (n *node) abortsAtError(e ending) bool {
 		}
 	}
 	return false
+}
+
+// recoversAtError returns the exemption for a recovered panic that would be accepted if it had ended the server.
+func (n *node) recoversAtError(p logs.Panic) (checker.Exemption, bool) {
+	t, exemption := &n.life.trouble, checker.ExemptExitOnDiskError
+	if t.errorUntil < t.fullUntil {
+		exemption = checker.ExemptExitOnFullDisk
+	}
+	ts := n.life.reactions
+	if ts == nil || p.OfRuntime() {
+		return 0, false
+	}
+	told, unclear := logs.Recovered(string(ts.logged))
+	isReaction := slices.ContainsFunc(append(told, unclear...), func(own logs.Panic) bool { return own.Text == p.Text })
+	return exemption, isReaction && t.awake < ts.errorUntil || t.isNamedBy(&p)
 }
 
 // trapsAtError is abortsAtError for __builtin_trap, which gives one of two signals. Anywhere else, those are runtime errors.

@@ -126,11 +126,11 @@ const (
 )
 
 var bugsAfterAnError = map[string]string{
-	"at-error:log-error at-error:nil-map":                       ended + nilMap,
-	"at-error:log-error at-error:unlock":                        ended + "fatal error",
-	"at-error:log-error at-error:panic=a_gap":                   ended + "panic: a gap",
-	"at-error:log-error at-error:recover-nil-map at-error:exit": ended + "exit after a panic",
-	"at-error:fatal-soon=300ms":                                 ended + "exit code 1: the log has a gap", // after the timeout
+	"at-error:log-error at-error:nil-map":                        ended + nilMap,
+	"at-error:log-error at-error:unlock":                         ended + "fatal error",
+	"at-error:log-error at-error:wait=10ms at-error:panic=a_gap": ended + "panic: a gap",
+	"at-error:log-error at-error:recover-nil-map at-error:exit":  ended + "exit after a panic",
+	"at-error:fatal-soon=300ms":                                  ended + "exit code 1: the log has a gap", // after the timeout
 }
 
 func TestBugsBesideWhatIsExcused(t *testing.T) {

@@ -30,9 +30,9 @@ const (
 // children is a part of each life.
 type children struct {
 	waiting     []sim.Disturbance          // faults that have found no child; N counts down with the turns of the next ones
-	killedUntil int64                      // the kill or the excused crash of a child explains an exit until then; see diskTrouble.now
 	sparedUntil sim.Time                   // no fault ends the server until then; see killsCaller
 	output      map[*native.Process][]byte // the last bytes of each living one
+	lost        lostChild
 }
 
 // strikeChild injects kill-child or pause-child.
@@ -56,6 +56,7 @@ func (n *node) lookAtChildren() {
 	if n.isClient() || !n.life.process.HasForked() {
 		return
 	}
+	n.followPorts()
 	if !n.hasChildFaults && w.nemesis.Active() {
 		n.hasChildFaults = true
 		w.queue(w.nemesis.Forked(n.Proc))
@@ -99,7 +100,7 @@ func nameOfChild(child *native.Process) string {
 // noteKill comes before the kill of a child. where is "", or begins with a space.
 func (n *node) noteKill(child *native.Process, where string) {
 	n.world.note(n.Proc, kindChildKilled, "has a child that is killed"+where+": "+nameOfChild(child), "process", child.Name(), "mark", 1)
-	n.life.children.killedUntil = n.life.trouble.limit(n)
+	n.loseChild(child)
 	n.world.unsettle(0)
 }
 
@@ -131,6 +132,7 @@ func (n *node) childEnds(child *native.Process) {
 		return
 	}
 	defer delete(n.life.children.output, child)
+	defer n.followChildEnd(child)
 	if !child.HasCrashed() {
 		if e := w.stage.Events; e != nil {
 			e.Add(n.Proc, kindChildEnded, fmt.Sprintf("has a child that ends with %s: %s", howOf(child.Exit()), child.Name()), "process", child.Name(), "mark", -1)
@@ -145,7 +147,7 @@ func (n *node) childEnds(child *native.Process) {
 	if exemption, excused := n.exemption(e); excused {
 		w.stage.Exempt(exemption)
 		w.doubt = cmp.Or(w.doubt, n.doubtOfCrash(e))
-		n.life.children.killedUntil = n.life.trouble.limit(n)
+		n.loseChild(child)
 		text := fmt.Sprintf("has a child that crashes, which is excused (%s): %s: %s", exemption, child.Name(), reason)
 		w.note(n.Proc, kindChildEnded, text, "process", child.Name(), "mark", 1)
 		return

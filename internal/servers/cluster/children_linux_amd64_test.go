@@ -41,7 +41,7 @@ func serverWithChildren(t *testing.T) func(mode, keys, faults string) *System {
 	if out, err := exec.Command("gcc", "-w", "-o", filepath.Join(dir, "server"), "testdata/children/server.c").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	if err := os.WriteFile(filepath.Join(dir, "start"), []byte("#!/bin/sh -e\nmkdir -p /var/lib/db\nexec /app/server \"$1\"\n"), 0o755); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "start"), []byte("#!/bin/sh -e\nmkdir -p /data/db\nexec /app/server \"$1\"\n"), 0o755); err != nil {
 		t.Fatal(err)
 	}
 	return func(mode, keys, faults string) *System {
@@ -88,6 +88,18 @@ func TestFaultsHitOneChild(t *testing.T) {
 	}
 }
 
+func TestAServerMayTakeLongToStopAfterTheKillOfAChild(t *testing.T) {
+	const operations = "op c1 t0 = put k0 at n1 after 50ms\nop c1 t1 = get k0 at n1 after 300ms\nop c1 t2 = put k0 at n1 after 50ms"
+	kill := fmt.Sprintf("kill-caller n1 #%d = at 0s for 1ms", nemesis.OrdinalOf(nemesis.HashOf(nemesis.HashStart, "renameat of snapshot")))
+	server := serverWithChildren(t)
+	for mode, want := range map[string]string{"closes": "", "reaps": "", "late": "CRASH/program-ended", "goes-on": "CRASH/program-ended"} {
+		r := play(t, server(mode, "", ""), operations, kill)
+		if isExcused := slices.Contains(r.exemptions(), "exit-after-child"); r.Signature != want || isExcused != (want == "") {
+			t.Errorf("%s: %v, %v", mode, r.Violations, r.exemptions())
+		}
+	}
+}
+
 func TestFindingsNameTheChild(t *testing.T) {
 	const write = "op c1 t0 = put k0 at n1 after 50ms\nop c1 t1 = get k0 at n1 after 500ms"
 	server := serverWithChildren(t)
@@ -126,6 +138,14 @@ func TestServerHasItsUser(t *testing.T) {
 		r.ends(t, "", "")
 		r.first(t, "n1", kind.Log, want)
 	}
+}
+
+func TestAUserWritesOnlyWhereLinuxPermitsIt(t *testing.T) {
+	const keys = `user = "db"
+files = { "/var/lib/db/etc/conf" = "", "/etc/db.conf" = "" }`
+	r := playNewest(t, serverWithChildren(t)("tries", keys, ""))
+	r.ends(t, "", "")
+	r.first(t, "n1", kind.Log, "writes /data/a /tmp/a /var/tmp/a /dev/shm/a /var/lib/db/a /etc/db.conf.")
 }
 
 func TestSeedsHitChildrenAndRepeat(t *testing.T) {
@@ -190,7 +210,8 @@ func TestSeedsFindWhatOnlyLinuxDoesToProcesses(t *testing.T) {
 			}
 			r := recorded(t, cat, c)
 			hasFault := len(r.events("n1", row.event, "")) > 0 && (row.mode != "locks" || len(r.events("n1", row.event, "killed before")) > 0)
-			if isFound = hasFault && len(r.findings()) > 0; !isFound {
+			isFound = hasFault && len(r.findings()) > 0
+			if !isFound {
 				continue
 			}
 			listed := cat.ExplicitOperations(c, mustRun(t, runner, c, scenarios.RunOptions{Record: true, RecordCalm: true}).Recorded)

@@ -65,7 +65,8 @@ func (n *node) judgeRecovered(end *ending) {
 	for _, p := range slices.Concat(unclear, unclearInFiles) {
 		isOfCrash := crashed && end.panic.IsIn(p.Text)
 		mayHaveRecovered := now < n.life.recovery.toldUntil || w.programs.runtime1
-		if mayHaveRecovered && !isOfCrash {
+		_, isAtError := n.recoversAtError(p)
+		if mayHaveRecovered && !isOfCrash && !isAtError {
 			n.doubtPanic(p)
 		}
 	}
@@ -77,11 +78,15 @@ func (n *node) judgeRecovered(end *ending) {
 	}
 	for i, p := range panics {
 		first := firstLineOf(p)
+		exemption, isAtError := n.recoversAtError(p)
 		switch {
 		case crashed && strings.Contains(end.panic.Text, p.Text): // the program has logged it, and has panicked again
 		case !p.OfRuntime() && n.role.MayRecover.Covers(p.Text):
 			w.stage.Exempt(checker.ExemptExitAllowed)
 			w.note(n.Proc, kind.Told, "recovers a panic, which may_recover permits: "+first)
+		case isAtError:
+			w.stage.Exempt(exemption)
+			w.note(n.Proc, kind.Told, "recovers a panic, which an error of its disk explains: "+first)
 		case end != nil && !crashed && i == len(panics)-1:
 			if p.Overlooked {
 				end.formerMark = end.mark

@@ -1,6 +1,6 @@
 package cluster
 
-// This file sends SIGTERM, and kills a server at the end of its grace time. That alone is no violation: the server may ignore the
+// This file sends SIGTERM, and kills a server at the end of its grace time. That alone is not a violation: the server may ignore the
 // signal, or wait for a fault, a client or a peer. So two further runs follow (stoptrial.go). The first shows whether the signal
 // means a stop. The second equals the run up to the kill, and lets the process live on.
 

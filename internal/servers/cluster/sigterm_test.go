@@ -50,6 +50,7 @@ func TestAServerMayOutlastItsGraceTime(t *testing.T) {
 	for _, c := range [][]string{
 		{"ignore-term"}, {"stop:ignores"}, {"stop:reloads"}, {"stop:drains"}, {"stop:lingers"}, {"stop:waits-for-peer"},
 		{"stop:rotates"}, {"stop:rotates-once"}, {"stop:second"}, {"stop:second-by-context"},
+		{"stop:counts-down"}, {"stop:counts-down-with-lock"}, {"stop:starts-countdown"}, {"stop:keeps-countdown"},
 		{"stop:needs-peer", "isolate n1 #0 = at 400ms for 5s both"},
 		{"stop:well", "pause n1 #0 = at 400ms for 5s"},
 		{"stop:well", "stall n1 #0 = at 100ms for 5s"},

@@ -178,7 +178,7 @@ func (t *stopTrial) outlivesInView(length time.Duration) bool {
 	return t.outlives(0)
 }
 
-// awaitExit takes away one reason to wait after the other: the faults, the clients and old connections, the peers, and long timers.
+// awaitExit takes away one reason to wait after the other: the faults, the clients and old connections, the peers, jobs, and long timers.
 func (t *stopTrial) awaitExit(calm *calmStop, hasOutage bool) *checker.Violation {
 	w := t.world
 	held := time.Duration(max(t.absence.heldUntil, sim.Time(w.config.Window)) - w.stage.Kernel.Now())
@@ -202,6 +202,7 @@ func (t *stopTrial) awaitExit(calm *calmStop, hasOutage bool) *checker.Violation
 	if !t.outlivesInView(w.recovery()) {
 		return nil
 	}
+	t.letJobsEnd()
 	for range skips {
 		t.clock.Step(w.stage.Kernel.Now(), int64(skipLength))
 		t.setAlarm()
@@ -221,6 +222,16 @@ func (t *stopTrial) awaitExit(calm *calmStop, hasOutage bool) *checker.Violation
 		return nil
 	}
 	return t.hangAtWait(calm, stacks)
+}
+
+// letJobsEnd lets the time really pass, because a skip gives a periodic job only one more round.
+func (t *stopTrial) letJobsEnd() {
+	const mostSteps = 50_000
+	k := &t.world.stage.Kernel
+	end, lastStep := k.Now().Add(skipped), k.Steps()+mostSteps
+	for lives := true; lives && k.Now() < end && k.Steps() < lastStep; {
+		lives = t.outlives(t.world.recovery())
+	}
 }
 
 func (t *stopTrial) hangAtLock(wait lockWait, stacks string) *checker.Violation {

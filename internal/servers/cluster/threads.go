@@ -28,7 +28,8 @@ type threads struct {
 	traceUntil int64
 	errorUntil int64 // an error of the disk is recent until then
 	aborter    *thread
-	pause      int64 // the longest one between an error and the abort that it explains
+	logged     []byte // in a Go program: by goroutines that have just got such an error
+	pause      int64  // the longest one between an error and the abort that it explains
 }
 
 type thread struct {
@@ -84,6 +85,10 @@ func (ts *threads) withID(id int64) *thread {
 func (ts *threads) UsesSocket() {
 	t := ts.current()
 	t.socketCalls++
+	ts.node.takeRecovered()
+	if ts.node.life.recovery.isNew { // a handler may respond before it logs its panic
+		return
+	}
 	t.sinceError, t.errorUntil, t.reactsUntil = nil, 0, 0 // it has gone on after the error
 }
 

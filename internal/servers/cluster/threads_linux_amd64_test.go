@@ -119,7 +119,38 @@ func TestAGoroutineMayPanicAtItsOwnDiskError(t *testing.T) {
 	}
 }
 
-func TestAnExitAtARefusedCallIsNoViolation(t *testing.T) {
+// A server that goes on without the data of a failed read has a bug.
+func TestAPanicAfterAFailedReadMustQuoteIt(t *testing.T) {
+	for mistakes, signature := range map[string]string{"log-error later:panic=a_gap": "CRASH/program-ended", "panic-with-error": ""} {
+		r := playNewest(t, systemOf(t, "later:read later:"+mistakes), "read-errors n1 #0 = at 700ms for 100ms running")
+		if r.Signature != signature || signature == "" && !slices.Contains(r.exemptions(), "exit-on-disk-error") {
+			t.Errorf("%s: %v, %v", mistakes, r.Violations, r.exemptions())
+		}
+	}
+}
+
+func TestAHandlerMayPanicAtItsOwnDiskError(t *testing.T) {
+	const panicked = "CRASH/program-panicked"
+	for mistakes, signature := range map[string]string{
+		"recover-panic=stops":                                "",
+		"recover-panic=stops exit":                           "",
+		"to-file=node.log recover-panic=stops":               "",
+		"panic-and-answer log=recovered_from_a_panic:_stops": "",
+		"wait=10ms recover-panic-with-error":                 "",
+
+		"wait=10ms recover-panic=stops":                     panicked,
+		"answer wait=1ms recover-panic=stops":               panicked,
+		"recover-panic=stops wait=10ms recover-panic=a_gap": panicked,
+		"recover-nil-map":                                   panicked,
+	} {
+		s := systemOf(t, "at-error:"+strings.ReplaceAll(mistakes+" leave", " ", " at-error:"))
+		if r := playNewest(t, s, "sync-fails n1 #4 = yes"); r.Signature != signature || r.Undecided != "" {
+			t.Errorf("%s: %v, %q", mistakes, r.Violations, r.Undecided)
+		}
+	}
+}
+
+func TestAnExitAtARefusedCallIsNotAViolation(t *testing.T) {
 	inC := func(how, text string) *System {
 		return serverInC(t, `["sync"]`, fmt.Sprintf("['sync', %q, %q]", how, text))
 	}

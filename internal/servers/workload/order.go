@@ -69,6 +69,17 @@ func (w *Workload) LastServed() sim.Time {
 	return served
 }
 
+// HasServed reports whether a server has responded to an operation that began at some time, or later.
+func (w *Workload) HasServed(server sim.ProcID, since sim.Time) bool {
+	name := stage.NameOf(server)
+	for _, o := range w.history {
+		if o.outcome == answered && o.began >= since && o.endedAt == name {
+			return true
+		}
+	}
+	return false
+}
+
 // ResponseTimes returns those of the history, sorted.
 func (w *Workload) ResponseTimes() (times []int64) {
 	for _, o := range w.history {

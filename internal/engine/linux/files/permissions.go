@@ -1,7 +1,8 @@
 package files
 
-// The files of Put belong to root, apart from those in Config.Homes. All others belong to Config.User. If that is root too,
-// each check is still made for an ordinary user, so that Config.Limited hears where that user would have failed.
+// The files of Put belong to root, apart from those in Config.Homes or in a directory that each user may write to. All others
+// belong to Config.User. If that is root too, each check is still made for an ordinary user, so that Config.Limited hears where that
+// user would have failed.
 
 import (
 	"cmp"
@@ -92,10 +93,12 @@ func (fs *FS) needRoot(n *inode, refusal linux.Errno) linux.Errno {
 	return 0
 }
 
-// setOwner is for an inode of Put. parts has the names in its path.
-func (fs *FS) setOwner(n *inode, parts []string) {
+// setOwner is for an inode of Put in dir, which is nil for the root. parts has the names in its path.
+func (fs *FS) setOwner(n, dir *inode, parts []string) {
 	name := "/" + path.Join(parts...) + "/"
-	if !slices.ContainsFunc(fs.config.Homes, func(home string) bool { return strings.HasPrefix(name, home) }) {
+	isAtHome := slices.ContainsFunc(fs.config.Homes, func(home string) bool { return strings.HasPrefix(name, home) })
+	userMayCreate := dir != nil && (!dir.ofSystem || dir.mode&mayWrite != 0)
+	if !isAtHome && !userMayCreate {
 		n.owner, n.ofSystem = linux.Root, true
 	}
 }

@@ -4,6 +4,7 @@ package system
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
@@ -59,6 +60,23 @@ func Standard(hostname string) []File {
 		File{Path: "/etc/os-release", Text: osRelease, Mode: 0o644},
 		File{Path: "/usr/lib/os-release", Text: osRelease, Mode: 0o644},
 	)
+}
+
+// HomeOf returns the first folder in the path of a file that is not one of root's standard folders, or else the file. The result
+// ends with a slash.
+func HomeOf(file string) string {
+	const writableByAll = 0o002
+	standard, home := slices.Concat(First(""), Standard("")), "/"
+	for name := range strings.SplitSeq(file[1:], "/") {
+		home += name + "/"
+		isOfRoot := func(f File) bool {
+			return strings.HasPrefix(f.Path, home) && (f.Path != home || f.Mode&writableByAll == 0)
+		}
+		if !slices.ContainsFunc(standard, isOfRoot) {
+			break
+		}
+	}
+	return home
 }
 
 // InMemory returns the standard folders that are in memory on Linux, so that a boot finds them empty.

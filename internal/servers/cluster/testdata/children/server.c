@@ -27,6 +27,8 @@ int save(void) {
 	return write(f, values, sizeof values) != sizeof values || fsync(f) || rename("new", "snapshot") || !is("lazy") && fsync(folder);
 }
 
+static int listener, helper, lostChild;
+
 static void store(void) {
 	while (is("locks") && access("new", F_OK) == 0) sleep(1); // it takes that file for a sign that a child is at work
 	int status, child = fork();
@@ -34,7 +36,14 @@ static void store(void) {
 	if (is("aborts")) usleep(500), dprintf(2, "error: of the parent\n");
 	waitpid(child, &status, 0);
 	if (status != 0 && is("careful")) exit(8);
-	if (status != 0 && is("late")) usleep(300000), exit(8);
+	if (status != 0 && is("closes")) close(listener);
+	if (status != 0 && (is("late") || is("closes") || is("reaps"))) {
+		usleep(600000);
+		if (helper) kill(helper, SIGKILL), wait(0);
+		exit(8);
+	}
+	if (lostChild && is("goes-on")) kill(helper, SIGKILL), wait(0), exit(8);
+	lostChild = status != 0;
 	if (status != 0 && is("fragile")) abort();
 }
 
@@ -45,15 +54,27 @@ static void claim(void) {
 	id = getpid(), pwrite(f, &id, sizeof id, 0), sync();
 }
 
+// try names the files that it can write.
+static void try(void) {
+	char paths[] = "/a /etc/a /etc/hosts /run/a /var/lib/a /var/log/a /root/a /data/a /tmp/a /var/tmp/a /dev/shm/a /var/lib/db/a /etc/db.conf";
+	dprintf(1, "writes");
+	for (char *p = strtok(paths, " "); p; p = strtok(0, " "))
+		if (open(p, O_WRONLY | O_CREAT, 0600) >= 0) dprintf(1, " %s", p);
+	dprintf(1, ".\n");
+}
+
 int main(int count, char **arguments) {
 	struct sockaddr_in a = {.sin_family = AF_INET, .sin_port = htons(8000)};
-	int s = socket(AF_INET, SOCK_STREAM, 0), on = 1;
+	int on = 1;
 	mode = arguments[1];
 	dprintf(1, "%s %d %s %s\n", getpwuid(getuid())->pw_name, getuid(), getenv("HOME"), getenv("USER"));
 	for (int i = 0; is("slow") && i < 12000; i++) getppid();
 	if (is("locks")) unlink("new");
+	if (is("tries")) try();
 	if (is("stale")) claim();
+	if ((is("reaps") || is("goes-on")) && (helper = fork()) == 0) pause();
 	if (is("daemon") && fork() > 0) return 0;
+	int s = listener = socket(AF_INET, SOCK_STREAM, 0);
 	signal(SIGPIPE, SIG_IGN), setsockopt(s, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
 	int f = open("snapshot", O_RDONLY);
 	if (f >= 0 && read(f, values, sizeof values) < 0 || bind(s, (void *)&a, sizeof a) || listen(s, 16)) return 9;

@@ -326,6 +326,7 @@ func (s *store) answer(c net.Conn) {
 			plantAfter(err)
 		}
 		if err != nil && has("panic-at-error") {
+			time.Sleep(10 * time.Millisecond) // so the error does not explain it
 			panic("something else")
 		} else if err != nil && has("stop-at-error") {
 			log.Print("stops its work")

@@ -3,7 +3,9 @@ package main
 import (
 	"io"
 	"log"
+	"net"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"strings"
 	"sync"
@@ -62,6 +64,12 @@ func commit(mistake string) {
 	case "swallow":
 		defer func() { _ = recover() }()
 		panic(text)
+	case "answer":
+		must(must(net.Dial("udp", "n2:7001")).Write([]byte("error")))
+	case "panic-and-answer":
+		defer commit("answer")
+		defer func() { _ = recover() }()
+		panic(text)
 	case "log":
 		log.Print(text)
 	case "to-file":
@@ -70,6 +78,10 @@ func commit(mistake string) {
 		log.SetOutput(io.MultiWriter(os.Stderr, must(os.Create(text))))
 	case "log-error":
 		log.Print("will try again: ", lastError)
+	case "read":
+		_, lastError = os.ReadFile("log")
+	case "leave":
+		runtime.Goexit()
 	case "exit":
 		os.Exit(1)
 	case "wait":

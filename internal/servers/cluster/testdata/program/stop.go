@@ -51,6 +51,28 @@ func (s *store) stopAtSignal(how string, signals chan os.Signal, listener net.Li
 	case "lingers":
 		<-signals
 		time.Sleep(5 * time.Minute)
+	case "counts-down", "counts-down-with-lock":
+		<-signals
+		listener.Close()
+		if how == "counts-down-with-lock" {
+			s.Lock()
+			defer s.Unlock()
+			close(quit)
+		}
+		countDown()
+		return
+	case "starts-countdown":
+		<-signals
+		listener.Close()
+		go func() { countDown(); close(quit) }()
+		<-done
+		return
+	case "keeps-countdown":
+		go func() { countDown(); close(quit) }()
+		<-signals
+		listener.Close()
+		<-done
+		return
 	case "polls":
 		for <-signals; ; {
 			time.Sleep(100 * time.Millisecond)
@@ -136,6 +158,13 @@ func (s *store) work(how string, quit, done chan struct{}) {
 func poll() {
 	for {
 		time.Sleep(50 * time.Millisecond)
+	}
+}
+
+// countDown takes ten minutes. A jump of the clock does not shorten it.
+func countDown() {
+	for range 600 {
+		time.Sleep(time.Second)
 	}
 }
 
