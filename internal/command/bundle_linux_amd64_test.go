@@ -17,7 +17,7 @@ import (
 
 const bundleSecret = "a-secret-of-the-build-machine"
 
-// ignoredSecret is no constant, because some bundles contain the program of these tests.
+// ignoredSecret is a variable, because some bundles contain the program of these tests.
 var ignoredSecret = strings.ToUpper(bundleSecret)
 
 // worker is an ordinary user without Go, who can write only to the folder work.

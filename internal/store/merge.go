@@ -98,7 +98,7 @@ func (m *merge) store(from *Store) (err error) {
 	return nil
 }
 
-// date keeps the earliest start of a night. 0 is no start.
+// date keeps the earliest start of a night. It ignores a start of 0.
 func (m *merge) date(night string, start uint64) {
 	if earliest, has := m.starts[night]; start > 0 && (!has || start < earliest) {
 		m.starts[night] = start

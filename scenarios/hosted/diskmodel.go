@@ -22,7 +22,8 @@ func diskModels() []string {
 func (p *Program) wantedModel() string {
 	for _, variable := range p.Env {
 		name, ok := strings.CutPrefix(variable, "SIM_DISK=")
-		if name = strings.TrimSpace(name); ok && name != "" {
+		name = strings.TrimSpace(name)
+		if ok && name != "" {
 			return strings.ToLower(name)
 		}
 	}

@@ -141,7 +141,8 @@ func (w *World) assemble(v *sim.Vocabulary, c *world.Config) (err error) {
 	if err := w.stage.Reset(v, w, w.setup); err != nil {
 		return err
 	}
-	if w.model, err = w.diskModel(); err != nil {
+	w.model, err = w.diskModel()
+	if err != nil {
 		return err
 	}
 	w.Links = stage.LinksOf(&w.stage)

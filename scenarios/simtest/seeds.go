@@ -172,7 +172,8 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 		}
 		if err != nil {
 			problems = append(problems, limit.explain(err)+"\n"+commands(h.Seed(name, seed, nil)))
-			if hangs++; !campaign.Internal(err) || hangs >= hangsMost {
+			hangs++
+			if !campaign.Internal(err) || hangs >= hangsMost {
 				return problems
 			}
 			runner = scenarios.NewRunner(cat)

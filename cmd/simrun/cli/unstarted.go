@@ -44,7 +44,9 @@ func takesStore(cmd *cobra.Command) bool { return cmd.Flags().Lookup("store") !=
 // noteUnstarted tells the store of a command that its campaign could not start, because of the code or the files under test.
 func (a *app) noteUnstarted(cmd *cobra.Command, failed error) {
 	dir, name := cmd.Flags().Lookup("store"), cmd.Flags().Lookup("night")
-	if dir == nil || name == nil || !dir.Changed || !errors.As(failed, new(*subject.BuildError)) && !errors.As(failed, new(*scenarios.FileError)) {
+	hasStore := dir != nil && name != nil && dir.Changed
+	isOfSubject := errors.As(failed, new(*subject.BuildError)) || errors.As(failed, new(*scenarios.FileError))
+	if !hasStore || !isOfSubject {
 		return
 	}
 	problem := fmt.Sprintf("it could not start: %.300s", strings.Join(strings.Fields(failed.Error()), " "))

@@ -166,6 +166,7 @@ func (v *Verdict) judgeAnswers(c *Counts) {
 
 func (v *Verdict) judgeLeaders(c *Counts) {
 	isCertain := c.ManyServers > 0 && c.WithFaults > 0 && c.Formed > 0
+	expectsFailover := c.WatchedLeader > 0 && c.ManyServers > 0 && c.Struck > 0 && c.NoFailover == 0
 	switch {
 	case c.WithoutLeads > 0 && c.HadLeader == 0:
 		v.add(isCertain, Gap{
@@ -177,7 +178,7 @@ func (v *Verdict) judgeLeaders(c *Counts) {
 			Name: "no-leader", Text: "no server wrote the line of the key leads, so no fault aimed at a leader",
 			Short: "failovers, as no server wrote the line of the key leads (correct that key)",
 		})
-	case c.WatchedLeader > 0 && c.ManyServers > 0 && c.Struck > 0 && c.LeaderChanges == 0 && c.NoFailover == 0:
+	case expectsFailover && c.LeaderChanges == 0:
 		v.thin(Gap{
 			Name: "no-failover", Text: "the leader never changed, so no failover was tested", Help: "the faults may come too early (key formed), or be too short for an election (key timeout)",
 			Short: "failovers, as the leader never changed (more seeds; keys formed and timeout)",

@@ -103,7 +103,7 @@ func (p *place) isOfRaftsim(file string) bool {
 	return slices.ContainsFunc(p.raftsimFolders(), func(folder string) bool { return filepath.IsLocal(relative(folder, file)) })
 }
 
-// foreignSeeds returns a pattern for the paths of seed files that are no tests of this repository: those of stores, of
+// foreignSeeds returns a pattern for the paths of seed files that are not tests of this repository: those of stores, of
 // dependencies, and of raftsim's examples.
 func (p *place) foreignSeeds() string {
 	pattern := `(^|/)(nights/night-[^/]*|simrun-ci|simrun-out|vendor|node_modules)/`

@@ -44,7 +44,8 @@ func (u Usual) Stuck(all Goroutines, long time.Duration) (stuck Goroutines) {
 		j, isKnown := u.jobs[g.outermost()]
 		isBlocked := g.Waited >= long && !g.waitsForInput()
 		usuallyRests := isKnown && j.resting == j.all
-		if u.isElsewhere(g) && (isBlocked || usuallyRests) && !g.waitsOnPurpose() {
+		hasStrayed := u.isElsewhere(g) && !g.waitsOnPurpose()
+		if hasStrayed && (isBlocked || usuallyRests) {
 			stuck = append(stuck, g)
 		}
 	}
@@ -76,13 +77,17 @@ func (s Samples) steady() (steady Goroutines) {
 	}
 	seen, longest := map[int]int{}, map[int]*Goroutine{}
 	for _, g := range slices.Concat(s...) {
-		if known := longest[g.ID]; !g.waitsForInput() && (known == nil || known.IsAt(g)) {
-			if known == nil || g.Waited > known.Waited {
-				longest[g.ID] = g
-			}
-			if seen[g.ID]++; seen[g.ID] == len(s) {
-				steady = append(steady, longest[g.ID])
-			}
+		known := longest[g.ID]
+		hasMoved := known != nil && !known.IsAt(g)
+		if hasMoved || g.waitsForInput() {
+			continue
+		}
+		if known == nil || g.Waited > known.Waited {
+			longest[g.ID] = g
+		}
+		seen[g.ID]++
+		if seen[g.ID] == len(s) {
+			steady = append(steady, longest[g.ID])
 		}
 	}
 	slices.SortFunc(steady, func(a, b *Goroutine) int { return cmp.Compare(a.ID, b.ID) })
@@ -102,8 +107,10 @@ func (s Samples) HasLeft(earlier Samples) bool {
 // since then, for a further signal, for ever, or at its usual select.
 func (u Usual) ListensAgain(all Goroutines, ago time.Duration) bool {
 	return slices.ContainsFunc(all, func(g *Goroutine) bool {
-		isBack := g.State == "select" && u.places[g.place()] && g.outermost() != "" && u.jobs[g.outermost()].resting > 0
-		return (g.Waited-ago).Abs() < ago/4 && (g.waitsOnPurpose() || isBack)
+		hasRestedSince := (g.Waited - ago).Abs() < ago/4
+		isAtUsualSelect := g.State == "select" && u.places[g.place()]
+		mayRest := g.outermost() != "" && u.jobs[g.outermost()].resting > 0
+		return hasRestedSince && (g.waitsOnPurpose() || isAtUsualSelect && mayRest)
 	})
 }
 
@@ -138,5 +145,6 @@ func (g *Goroutine) waitsForInput() bool { return g.State == "IO wait" }
 
 func (g *Goroutine) waitsOnPurpose() bool {
 	const endlessSleep = 30 * time.Minute
-	return g.element == "os.Signal" || g.State == "select (no cases)" || g.State == "sleep" && g.Waited >= endlessSleep
+	waitsForEver := g.State == "select (no cases)" || g.State == "sleep" && g.Waited >= endlessSleep
+	return waitsForEver || g.element == "os.Signal"
 }

@@ -28,7 +28,8 @@ func TestValuesOfTheEnvironmentStayOutOfFilesAndCommands(t *testing.T) {
 	enterModule(t, map[string]string{"main.go": "package main\n\nfunc main() {}\n"})
 	t.Setenv("PROGRAM_KEY", secret)
 	out := hostedCommand(t, cli.ExitViolation, "run calm --save a.seed", `PROGRAM_KEY="${PROGRAM_KEY?}"`)
-	if out += string(must(os.ReadFile("a.seed"))); strings.Contains(out, secret) {
+	out += string(must(os.ReadFile("a.seed")))
+	if strings.Contains(out, secret) {
 		t.Error(out)
 	}
 	hostedCommand(t, cli.ExitViolation, "replay a.seed", "this is the same run")
