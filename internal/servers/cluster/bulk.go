@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
@@ -13,48 +12,31 @@ import (
 	"raftsim/sim"
 )
 
-// This file gives the bulk clients of package workload their machines, and bounds the work of their bursts.
+// This file gives the bulk clients of package workload their machines. bulkcost.go bounds their work.
 
 // bulk is the state of that.
 type bulk struct {
 	clients  []*node
-	worked   time.Duration // by all programs
+	budget   budget
 	lateJump time.Duration // see jumpTime
 	jumps    uint64        // that have moved the clocks
 	skipped  time.Duration // by these
 	busyAt   sim.Time      // see watchDisks
-	limit    time.Duration // of the cost, for the current burst
 }
-
-// The cost of a run is a measure of its work that does not depend on the real machine. It is roughly the CPU time on a quick one.
-const (
-	costOfStep      = 25 * time.Microsecond
-	costOfKilobyte  = 4 * time.Microsecond
-	costOfWork      = 8
-	costOfBulkWrite = 1500 * time.Microsecond // a burst may take so much for each of its writes
-)
 
 func (w *world) bulkConfig() workload.BulkConfig {
 	keys := nemesis.WithKeysOf(w.file, w.config.Overrides)
-	isWanted := keys.AsksForBulkWrites()
+	w.bulk.budget.isLifted = keys.AsksForBulkWrites()
 	return workload.BulkConfig{
-		IsWanted: isWanted, IsOff: keys.BulkWrites() == 0, Bytes: int(keys.Snapshots.BulkBytes),
+		IsWanted: keys.AsksForBulkWrites(), IsOff: keys.BulkWrites() == 0, Bytes: int(keys.Snapshots.BulkBytes),
 		Reached:     func(stage workload.BulkStage) { w.queue(w.nemesis.BulkReached(stage)) },
-		IsTooCostly: func() bool { return !isWanted && w.cost() > w.bulk.limit },
+		IsTooCostly: w.writesCostTooMuch, ReadsCostTooMuch: w.readsCostTooMuch, LimitsRun: w.switches.RareHistories,
 	}
-}
-
-func (w *world) cost() time.Duration {
-	sum := costOfWork*w.bulk.worked + costOfStep*time.Duration(w.stage.Kernel.Steps())
-	for _, n := range w.servers() {
-		sum += costOfKilobyte * time.Duration(n.Disk.Stats().BytesWritten>>10)
-	}
-	return sum
 }
 
 // beginBulk takes a line "bulk". Its clients get their machines only now, so other runs pay nothing for them.
 func (w *world) beginBulk(v sim.Value) {
-	w.bulk.limit = w.cost() + costOfBulkWrite*time.Duration(max(v.N, clusterfile.UsualBulkWrites))
+	w.openBudget(v)
 	wanted := w.workload.Bulk.Begin(workload.BulkLine{Writes: v.N, Over: time.Duration(v.For)})
 	if w.programs.bulkBinary != nil {
 		wanted = min(wanted, workload.FewBulkClients+1)

@@ -55,13 +55,12 @@ func (w *world) addRemarks(v *sim.Vocabulary, c runs.Config, o *runs.Outcome, tr
 		if err != nil {
 			return err
 		}
-		decided := other.Unfinished == nil && other.Judgement.Inconclusive == 0
 		for i := range o.Violations {
 			found := &o.Violations[i]
 			if found.MissingSync.InTrial {
 				continue
 			}
-			remark := e.remark(*found, other.Violations, decided)
+			remark := e.remark(*found, other.Violations, hasVerdict(other))
 			found.Parts.OnCase += remark
 			found.Detail += remark
 		}

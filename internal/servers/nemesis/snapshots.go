@@ -53,6 +53,7 @@ type planner struct {
 
 	snapshots map[sim.ProcID]int // before the first round
 	bursts    bool               // one is planned or under way
+	wasCut    bool               // a burst has used up the work of the run, so a further round would have no writes
 	round     int
 	away      sim.ProcID
 	awayBy    sim.Purpose

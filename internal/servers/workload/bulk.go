@@ -47,8 +47,11 @@ type BulkConfig struct {
 	Bytes    int  // the least size of a value in a burst
 	// Reached is called when a burst comes to a stage.
 	Reached func(BulkStage)
-	// IsTooCostly reports whether the current burst has used up its work.
-	IsTooCostly func() bool
+	// IsTooCostly reports whether the bursts have used up their work, after so many acknowledged writes in the run.
+	IsTooCostly func(made uint64) bool
+	// ReadsCostTooMuch reports the same for so many final reads. Its first call is at their beginning.
+	ReadsCostTooMuch func(made uint64) bool
+	LimitsRun        bool // see behaviour.Behaviour.RareHistories
 }
 
 // BulkStage says how far a burst is.
@@ -57,6 +60,7 @@ type BulkStage uint8
 // Each burst reaches the last two, unless the faults end before.
 const (
 	BulkWaits BulkStage = iota // at each write that the servers have not acknowledged
+	BulkIsCut                  // the run has used up its work for bursts
 	BulkNearsEnd
 	BulkEnds
 )
@@ -361,6 +365,9 @@ func (ch *bulkCheck) takeOutcome(c *bulkClient, m *message) {
 	if c.op.outcome == answered {
 		ch.countWrite(time.Duration(c.op.ended - c.op.began))
 	}
+	if ch.Bursts() && (c.op.outcome == answered || ch.config.Bulk.LimitsRun) {
+		ch.nearEnd()
+	}
 }
 
 // followServer sends the client's next write to the server that has responded, or after an error to the next one.
@@ -389,9 +396,15 @@ func (ch *bulkCheck) countWrite(took time.Duration) {
 		l.busy = max(l.busy-1, FewBulkClients)
 	}
 	ch.readers, ch.hadBurst = l.busy, true
-	if l.left > lastBulkWrites && ch.config.Bulk.IsTooCostly() {
+}
+
+// nearEnd leaves a burst only its last writes if it costs too much, and announces these.
+func (ch *bulkCheck) nearEnd() {
+	l := &ch.line
+	if l.left > lastBulkWrites && ch.config.Bulk.IsTooCostly(ch.made) {
 		l.left = min(lastBulkWrites, l.made/16)
 		l.isCostly, ch.wasCostly = true, true
+		ch.reach(BulkIsCut)
 	}
 	if l.left <= lastBulkWrites {
 		ch.reach(BulkNearsEnd)

@@ -14,6 +14,9 @@ func (ch *bulkCheck) addEvidence(c *evidence.Counts) {
 			c.Unfelt.Add(text, 1)
 		}
 	}
+	if c.WithFaults == 0 && ch.reads.leftOut > 0 {
+		c.Unfelt.Add(fmt.Sprintf("bulk (%d reads were left out; the line key-bulk-writes = %d lifts the limit of work)", ch.reads.leftOut, ch.made), 1)
+	}
 	need := func(text, help string, met uint64) {
 		c.AddNeed(evidence.Need{Name: "bulk-writes", Text: text, Help: help, Met: met, Optional: true})
 	}
@@ -29,6 +32,9 @@ func (ch *bulkCheck) addEvidence(c *evidence.Counts) {
 	}
 	if ch.wasCostly || ch.wholeBursts > 0 {
 		need("a whole burst of bulk writes, which takes too much work", "set bulk_writes under [snapshots] to get them all", ch.wholeBursts)
+	}
+	if ch.reads.leftOut > 0 {
+		need("some bulk writes, because their reads take too much work", "set bulk_writes under [snapshots] to read them all", 0)
 	}
 	if !ch.wasCostly && ch.longBursts > 0 {
 		need("a whole burst of bulk writes, because the servers did not take them", "the story of a run with a long history has the error", ch.wholeBursts)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math/bits"
 	"slices"
 	"strings"
 	"time"
@@ -32,6 +33,8 @@ type bulkReads struct {
 	suspects map[int]*suspect
 	earlier  map[int]*suspect // from before the final reads
 
+	made, leftOut uint64 // of the final reads; see dropCostlyReads
+
 	lastError  string // since the last response
 	answeredAt sim.Time
 	gotOnAt    sim.Time // of the last read or event that need not come again
@@ -39,8 +42,9 @@ type bulkReads struct {
 }
 
 type bulkRead struct {
-	key    int
-	server sim.ProcID
+	key     int
+	server  sim.ProcID
+	isRetry bool
 }
 
 // suspect is a key with its reads, from the first unexpected one on.
@@ -97,7 +101,30 @@ func (ch *bulkCheck) planFinalReads() {
 			others = append(others, bulkRead{key: key, server: servers[key%len(servers)]})
 		}
 	}
+	if ch.config.Bulk.LimitsRun {
+		spreadOverKeys(r.queue)
+		spreadOverKeys(others)
+	}
 	r.queue = append(r.queue, others...)
+}
+
+// spreadOverKeys sorts reads so that the first ones are an even sample of old and new keys.
+func spreadOverKeys(all []bulkRead) {
+	slices.SortStableFunc(all, func(a, b bulkRead) int {
+		return cmp.Compare(bits.Reverse32(uint32(a.key)), bits.Reverse32(uint32(b.key)))
+	})
+}
+
+// dropCostlyReads leaves out the final reads that the run has no work left for. It keeps those that follow a wrong response or an
+// error, because they can lead to a finding.
+func (ch *bulkCheck) dropCostlyReads() {
+	r := &ch.reads
+	if !ch.config.Bulk.ReadsCostTooMuch(r.made) {
+		return
+	}
+	before := len(r.queue)
+	r.queue = slices.DeleteFunc(r.queue, func(read bulkRead) bool { return r.suspects[read.key] == nil && !read.isRetry })
+	r.leftOut += uint64(before - len(r.queue))
 }
 
 func (ch *bulkCheck) atAllServers(key, times int) (all []bulkRead) {
@@ -115,9 +142,13 @@ func (ch *bulkCheck) beginRead(c *bulkClient) {
 	if ch.final && r.beganAt == 0 {
 		ch.planFinalReads()
 	}
+	if ch.final {
+		ch.dropCostlyReads()
+	}
 	if len(r.queue) == 0 {
 		return
 	}
+	r.made += evidence.One(ch.final)
 	next := r.queue[0]
 	r.queue = r.queue[1:]
 	ch.start(c, readTask, ch.plan.final[0], next.key, next.server)
@@ -126,7 +157,7 @@ func (ch *bulkCheck) beginRead(c *bulkClient) {
 func (ch *bulkCheck) takeRead(c *bulkClient, m *message) {
 	r, k, read := &ch.reads, &ch.keys.all[c.key], ch.whole(c.key, c.op)
 	read.endedAt, read.response = cmp.Or(m.Server, read.Server), m.Response
-	again := bulkRead{key: c.key, server: c.op.server}
+	again := bulkRead{key: c.key, server: c.op.server, isRetry: true}
 	isOwed := read.Final && !ch.gone(read.asked) && !ch.lacksMajority()
 	if read.outcome != answered || read.takeAnswer(m.Answer) != "" {
 		if isOwed && (m.OwnError || m.Undeclared) {

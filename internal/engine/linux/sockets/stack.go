@@ -47,6 +47,8 @@ type Config struct {
 type Stack struct {
 	// MostTimeWaits bounds the connections in TIME-WAIT, as tcp_max_tw_buckets does. 0 is no limit.
 	MostTimeWaits int
+	// BytesSent counts what all processes have written to TCP and UDP.
+	BytesSent uint64
 
 	config Config
 	off    bool
@@ -277,7 +279,8 @@ func (s *Stack) settle() {
 }
 
 // wrote ends a write to a machine.
-func (s *Stack) wrote(to sim.ProcID) {
+func (s *Stack) wrote(to sim.ProcID, bytes int) {
+	s.BytesSent += uint64(bytes)
 	s.settle()
 	if to != s.config.Proc && s.config.Sent != nil {
 		s.config.Sent(to)

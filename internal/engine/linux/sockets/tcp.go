@@ -186,7 +186,7 @@ func (t *tcp) send(p []byte, _ Address) (int, linux.Errno) {
 		t.answers = true
 	}
 	t.push()
-	t.stack.wrote(t.machine)
+	t.stack.wrote(t.machine, n)
 	return n, 0
 }
 

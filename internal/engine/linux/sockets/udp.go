@@ -100,7 +100,7 @@ func (u *udp) sendIn(e Envelope, p []byte, a Address) (int, linux.Errno) {
 	machine := s.locate(to.Addr())
 	from := netip.AddrPortFrom(source, u.local.Port())
 	s.transmit(machine, &packet{kind: packetDatagram, from: from, to: to, window: uint32(u.marksFor(e, source)), data: p})
-	s.wrote(machine)
+	s.wrote(machine, len(p))
 	return len(p), 0
 }
 
