@@ -18,7 +18,7 @@ func TestSeedsWithALongHistory(t *testing.T) {
 		want    []uint64
 	}{
 		"a cluster":           {cluster, behaviour.Newest, 1500, []uint64{400, 801, 1202}},
-		"a single server":     {single, behaviour.Newest, 1500, []uint64{700, 1401}},
+		"a single server":     {single, behaviour.Newest, 2000, []uint64{700, 1709}},
 		"without bulk writes": {without, behaviour.Newest, 1500, nil},
 		"a stored case":       {cluster, 9, 200, []uint64{6, 95, 184}},
 		"with older shares":   {single, 7, 200, []uint64{6, 95, 184}},
