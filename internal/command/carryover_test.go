@@ -43,7 +43,7 @@ func TestGoTestsAreCarriedOver(t *testing.T) {
 		must(0, os.WriteFile("old.seed", []byte(noisy+"-- overrides --\n"), 0o600))
 		code = runSimrun([]string{"replay", "old.seed"}, io.Discard, io.Discard)
 	}
-	simrun(t, cli.ExitPass, "shrink old.seed")
+	simrun(t, cli.ExitPass, "shrink --time 0 old.seed")
 
 	// In runtime 1, a comment gives the places of its function other keys.
 	const carried = "old-small-runtime2.seed"

@@ -65,7 +65,7 @@ func panicBehindAssertionHasItsFile(t *testing.T) {
 		}
 		simrun(t, cli.ExitViolation, "replay "+file, "reproduced", "closed channel", "this is the same run")
 		simrun(t, cli.ExitPass, "explain "+file, "mine.deliver")
-		simrun(t, cli.ExitPass, "shrink "+file, ".seed: TEST/panicked")
+		simrun(t, cli.ExitPass, "shrink --time 0 "+file, ".seed: TEST/panicked")
 	}
 	simrun(t, cli.ExitViolation, "report store", "3 new", "TEST/panicked")
 }

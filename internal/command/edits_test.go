@@ -76,7 +76,7 @@ func TestEditsKeepTheFailureOfAServer(t *testing.T) {
 	for _, seeds := range []string{"1-15", "16-30", "31-45", "46-60"} {
 		simrun(t, cli.ExitViolation, "--cluster . campaign mixed --workers 1 --shrink 1ns --stop-at LIN --seeds "+seeds)
 	}
-	simrun(t, cli.ExitPass, "shrink "+must(filepath.Glob("simrun-out/*.seed"))[0])
+	simrun(t, cli.ExitPass, "shrink --time 0 "+must(filepath.Glob("simrun-out/*.seed"))[0])
 	if small := must(filepath.Glob("simrun-out/*-small.seed"))[0]; !strings.Contains(string(must(os.ReadFile(small))), "\nbehaviour = ") {
 		t.Error("shrinking has changed the runtime")
 	}

@@ -23,7 +23,7 @@ func TestFixIsMeasured(t *testing.T) {
 		edit(serverFile, "simulated.Intn(2)", "1 - simulated.Intn(2)")
 	}
 	command(t, cli.ExitViolation, "replay case.seed --explicit lost.seed")
-	simrun(t, cli.ExitPass, "shrink lost.seed", "5 of ", " similar runs fail")
+	simrun(t, cli.ExitPass, "shrink --time 0 lost.seed", "5 of ", " similar runs fail")
 	share := regexp.MustCompile(`# similar runs that fail: (.*)\n`)
 	small := textOf("lost-small.seed")
 	before := share.FindStringSubmatch(small)[1]

@@ -39,7 +39,7 @@ func TestValuesOfTheEnvironmentStayOutOfFilesAndCommands(t *testing.T) {
 	printed += simrun(t, cli.ExitViolation, "replay "+file, "this is the same run")
 	printed += simrun(t, cli.ExitViolation, "replay --explicit lines.seed --env LICENSE="+secret+" "+file, "--env=LICENSE replay")
 	printed += simrun(t, cli.ExitViolation, "report store -v")
-	for _, command := range []string{"explain", "shrink", "view --out page.html", "export --record -o a.record", "export --folder report"} {
+	for _, command := range []string{"explain", "shrink --time 0", "view --out page.html", "export --record -o a.record", "export --folder report"} {
 		printed += simrun(t, cli.ExitPass, command+" "+file)
 	}
 	must(0, os.WriteFile("printed.txt", []byte(printed), 0o644))

@@ -50,7 +50,7 @@ func (h *hunt) shrink(ctx context.Context, hit *Seen) (*Small, error) {
 	if _, _, err := h.program(ctx, run...); err != nil {
 		return nil, err
 	}
-	search := []string{"shrink", whole, "--out", small, "--force", "--rule", hit.Signature, "--workers", strconv.Itoa(h.workers), "--format", "json"}
+	search := []string{"shrink", whole, "--out", small, "--force", "--time", "0", "--rule", hit.Signature, "--workers", strconv.Itoa(h.workers), "--format", "json"}
 	if h.fewest != "" {
 		search = append(search, "--fewest", h.fewest)
 	}

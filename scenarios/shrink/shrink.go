@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/scenarios"
@@ -23,6 +24,10 @@ type Config struct {
 	Runs      uint64          // most runs of candidates; 0: as many as it takes
 	Fewest    Measure         // what counts in the end
 	Improved  func(*Result)   // hears of each smaller case, on the goroutine of Do; nil for none
+	// Time bounds the search in real time, from the end of the runs of Case itself; 0 for no limit.
+	Time time.Duration
+	// Tried hears the number of candidates so far, on the goroutine of Do. It may be nil.
+	Tried func(runs uint64)
 	// Identity is that of the finding to keep, see checker.Violation.Identity. "": that of the first violation
 	// of the rule that is not known.
 	Identity string
@@ -66,7 +71,7 @@ type Result struct {
 // ErrPasses says that the run of a case breaks no rule, or not the one that was asked for.
 var ErrPasses = errors.New("the run does not show the violation: there is nothing to shrink")
 
-// Do shrinks a case. When ctx is done it returns the best case so far.
+// Do shrinks a case. When ctx is done, or a limit is reached, it returns the best case so far.
 func Do(ctx context.Context, c Config) (*Result, error) {
 	s, err := newSearch(ctx, &c)
 	if err != nil {
@@ -75,6 +80,11 @@ func Do(ctx context.Context, c Config) (*Result, error) {
 	defer s.forget()
 	if err := s.begin(); err != nil {
 		return nil, err
+	}
+	if c.Time > 0 {
+		var release context.CancelFunc
+		s.ctx, release = context.WithTimeout(ctx, c.Time)
+		defer release()
 	}
 	if c.Fewest == Deliveries {
 		s.fewestDeliveries()

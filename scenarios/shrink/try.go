@@ -51,6 +51,9 @@ func (s *search) firstOf(n int, candidate func(i int) (c *scenarios.Case, there 
 			if !s.checksCases || s.trials[at].cost > 0 {
 				s.runs++
 			}
+			if s.config.Tried != nil {
+				s.config.Tried(s.runs)
+			}
 			s.spent += s.trials[at].cost
 			if shows[at] {
 				s.take(wave[at], s.trials[at])

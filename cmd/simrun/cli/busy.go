@@ -39,12 +39,17 @@ func (b *busyWriter) breakSilence(line string) {
 // busy says now and then on stderr what the command does, until done is called. The pauses begin with silence, and
 // grow to half a minute.
 func (a *app) busy(silence time.Duration, doing string) (done func()) {
+	return a.busyWith(silence, func() string { return doing })
+}
+
+// busyWith is busy for work that can say how far it is. Another goroutine calls doing.
+func (a *app) busyWith(silence time.Duration, doing func() string) (done func()) {
 	if a.quiet {
 		return func() {}
 	}
 	b := &busyWriter{to: a.err}
 	a.err = b
-	stop := status.Remind(silence, func(passed time.Duration) { b.breakSilence(fmt.Sprintf("%s, for %s now", doing, passed)) })
+	stop := status.Remind(silence, func(passed time.Duration) { b.breakSilence(fmt.Sprintf("%s, for %s now", doing(), passed)) })
 	return func() {
 		stop()
 		a.err = b.to

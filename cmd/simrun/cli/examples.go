@@ -81,7 +81,7 @@ func seedFileHelp(command, scenario string) (h subject.Help) {
 	case "shrink":
 		h.Example("Write bug-small.seed.", "shrink bug.seed")
 		h.Example("Try at most 500 cases.", "shrink bug.seed --runs 500 -o small.seed")
-		h.Group("Search", "rule", "fewest", "runs", "workers", "hang")
+		h.Group("Search", "rule", "fewest", "time", "runs", "workers", "hang")
 		h.Group("Output", "out", "force", "format")
 	case "explain":
 		h.Example("Explain a shrunk case.", "explain bug-small.seed")

@@ -3,6 +3,7 @@ package cli
 import (
 	"bufio"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -29,9 +31,13 @@ type shrinkFlags struct {
 	workers int
 	runs    uint64
 	passing uint64
+	time    time.Duration
 	hang    time.Duration
 	force   bool
 }
+
+// usualSearchTime is the default of the flag --time.
+const usualSearchTime = 2 * time.Minute
 
 func newShrink(a *app) *cobra.Command {
 	var f shrinkFlags
@@ -40,9 +46,9 @@ func newShrink(a *app) *cobra.Command {
 		Short: "Find the smallest case that still shows the violation of a seed file",
 		Long: `The smallest case has the fewest faults, operations, servers and changed options.
 
-The result is the same each time, with any number of workers. Ctrl-C ends the
-search: the smallest case so far is written, and the exit code is 130. To
-continue, shrink that file.
+A search that finishes has the same result each time, with any number of workers.
+If --time, --runs or Ctrl-C (exit code 130) cuts it short, the smallest case so
+far is written, and the result has the command that goes on with that file.
 
 The small file is replayed from scratch before it is written. If it does not
 show the violation, the smallest earlier case that does is written instead. If
@@ -56,7 +62,12 @@ number, unless --force is given.
 
 ` + violationCodes,
 		Args: exactly(1, "a seed file"),
-		RunE: func(_ *cobra.Command, args []string) error { return a.shrink(args[0], &f) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if f.runs > 0 && !cmd.Flags().Changed("time") { // so the result does not depend on the machine
+				f.time = 0
+			}
+			return a.shrink(args[0], &f)
+		},
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&f.out, "out", "o", "", "write the small case to `FILE` (default: FILE-small.seed beside it)")
@@ -64,6 +75,7 @@ number, unless --force is given.
 	flags.StringVar(&f.fewest, "fewest", fewestDisturbances, "`WHAT` to minimise: disturbances (faults), or deliveries (the messages that arrive before the violation)")
 	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs; 0 for one per core")
 	flags.Uint64Var(&f.runs, "runs", 0, "stop after `N` runs, made one at a time (0 for no limit); for real servers and Go tests, an N below 10 counts as 10; the runs of --passing are extra")
+	flags.DurationVar(&f.time, "time", usualSearchTime, "end the search after this long; 0 for no limit, which is the default with --runs; after a search that is cut short, the similar runs may take as long again")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up if the run of FILE takes longer (exit code 70); 0 for no limit")
 	flags.BoolVar(&f.force, "force", false, "replace a file with other content")
 	addPassingFlag(cmd, &f.passing)
@@ -82,7 +94,7 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	if err := checkWritable("--out", f.out); err != nil {
 		return err
 	}
-	if err := positive("hang", f.hang); err != nil {
+	if err := errors.Join(positive("time", f.time), positive("hang", f.hang)); err != nil {
 		return err
 	}
 	file, err := a.readSeedFile(path)
@@ -96,9 +108,11 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	} else if !strings.Contains(f.rule, "/") {
 		return fmt.Errorf("--rule: %s is a property, but must be one of its rules, like LC/missing-commitment", f.rule)
 	}
-	ctx, release := untilInterrupted()
+	ctx, release := untilInterrupted(closedTerminal()...)
 	defer release()
-	done := sync.OnceFunc(a.busy(firstSilence, "shrinking"))
+	var doing atomic.Value
+	doing.Store("shrinking")
+	done := sync.OnceFunc(a.busyWith(firstSilence, func() string { return fmt.Sprint(doing.Load()) }))
 	defer done()
 	interrupted := &failure{ExitInterrupted, fmt.Errorf("%s: interrupted during the first run: nothing was written", path)}
 	f.hang = a.hangFor(file, f.hang)
@@ -125,7 +139,8 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	last := ""
 	res, err := shrink.Do(ctx, shrink.Config{
 		Catalogue: campaign.WithoutRemarks(a.cat), Case: file.Case, Signature: f.rule, Identity: identity,
-		Workers: searchWorkers, Runs: searchRuns, Fewest: measure,
+		Workers: searchWorkers, Runs: searchRuns, Time: f.time, Fewest: measure,
+		Tried: func(runs uint64) { doing.Store(f.progress(runs)) },
 		Improved: func(r *shrink.Result) {
 			found = append(found, r)
 			if text := r.After.String(); text != last {
@@ -142,7 +157,14 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	case err != nil:
 		return err
 	}
-	campaign.CountSimilar(ctx, shrink.Config{Catalogue: a.cat, Workers: f.workers, Runs: similarRuns}, res)
+	end := f.endOf(res, ctx.Err() != nil, searchRuns)
+	doing.Store("checking the smallest case")
+	counting := ctx
+	if !res.Whole && f.time > 0 { // a large case has costly runs, and the search that goes on counts them again
+		counting, release = context.WithTimeout(ctx, f.time)
+		defer release()
+	}
+	campaign.CountSimilar(counting, shrink.Config{Catalogue: a.cat, Workers: f.workers, Runs: similarRuns}, res)
 	from := original{path: path, run: first, notes: notes}
 	res, err = a.writeSmallest(&from, append(found, res), f)
 	done()
@@ -154,7 +176,41 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	if ctx.Err() != nil {
 		a.code = ExitInterrupted
 	}
-	return a.reportShrunk(&from, res, f)
+	return a.reportShrunk(&from, res, end, f)
+}
+
+// progress says how far the search is.
+func (f *shrinkFlags) progress(runs uint64) string {
+	if f.time == 0 {
+		return fmt.Sprintf("shrinking (%s so far)", counted(runs, "run"))
+	}
+	return fmt.Sprintf("shrinking (%s so far, --time %v)", counted(runs, "run"), f.time)
+}
+
+// searchEnd says what has cut a search short.
+type searchEnd struct {
+	by    string // "" if the search has finished
+	flags string // of the command that goes on
+}
+
+// endOf doubles a limit that the search has reached, because the next search may first repeat some of its runs.
+func (f *shrinkFlags) endOf(res *shrink.Result, isInterrupted bool, searchRuns uint64) (end searchEnd) {
+	switch {
+	case res.Whole:
+	case isInterrupted:
+		end.by = "an interrupt"
+	case searchRuns > 0 && res.Runs >= searchRuns:
+		end.by, end.flags = fmt.Sprint("--runs ", f.runs), fmt.Sprint(" --runs ", 2*f.runs)
+		if searchRuns < f.runs {
+			end.by += ", which also counts the runs that check the result"
+		}
+	default:
+		end.by, end.flags = fmt.Sprint("--time ", f.time), fmt.Sprint(" --time ", 2*f.time)
+	}
+	if f.fewest != fewestDisturbances {
+		end.flags += " --fewest " + f.fewest
+	}
+	return end
 }
 
 // original is the seed file that is shrunk.
@@ -191,9 +247,15 @@ func (a *app) writeSmallest(from *original, found []*shrink.Result, f *shrinkFla
 	return res, campaign.WriteNotes(f.out, from.notes)
 }
 
-func (a *app) reportShrunk(from *original, res *shrink.Result, f *shrinkFlags) error {
+func (a *app) reportShrunk(from *original, res *shrink.Result, end searchEnd, f *shrinkFlags) error {
+	var goOn []campaign.Command
+	if !res.Whole {
+		goOn = append(goOn, a.goOnShrinking(f.out))
+		goOn[0].Line += end.flags
+	}
 	if a.json() {
 		r := runReport(res.Case, res.Recorded, nil)
+		r.Commands = goOn
 		r.File, r.Shrunk, r.Problem = f.out, shrinkReport(res), campaign.RefutedSentence(res)
 		r.Shrunk.Lost = from.notes.Lost
 		r.Tested = a.tested(res.Case.Scenario)
@@ -221,9 +283,10 @@ func (a *app) reportShrunk(from *original, res *shrink.Result, f *shrinkFlags) e
 	} else if from.notes.Passing == "" && len(from.run.Lines) > len(res.Recorded.Lines) {
 		fmt.Fprintln(w, "  it lacks some log lines of the original: --passing 10 tells if they are rare")
 	}
-	if !res.Whole {
-		writeCommands(w, "  ", []campaign.Command{a.goOnShrinking(f.out)})
+	if end.by != "" {
+		wrap(w, "  ", "    ", "the search was cut short by "+end.by)
 	}
+	writeCommands(w, "  ", goOn)
 	const mostLines = 20
 	lines := slices.Clone(res.Case.Overrides)
 	if len(lines) > mostLines { // the faults come first

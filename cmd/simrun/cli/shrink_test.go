@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -85,8 +86,8 @@ func TestSmallestCaseThatPassesIsNotWritten(t *testing.T) {
 	const refuted = "showed the violation in the search, but not in a replay from scratch"
 	says(t, cat, ExitViolation, refuted, "campaign leaky --seeds 1 --out . --shrink 1m")
 	says(t, cat, ExitViolation, refuted, "campaign leaky --seeds 1 --out . --shrink 1m --format json")
-	says(t, cat, ExitPass, refuted, "shrink leaky-CRASH-leak-1.seed -o text.seed --workers 1")
-	says(t, cat, ExitPass, refuted, "shrink leaky-CRASH-leak-1.seed -o json.seed --workers 1 --format json")
+	says(t, cat, ExitPass, refuted, "shrink --time 0 leaky-CRASH-leak-1.seed -o text.seed --workers 1")
+	says(t, cat, ExitPass, refuted, "shrink --time 0 leaky-CRASH-leak-1.seed -o json.seed --workers 1 --format json")
 	for _, name := range []string{"leaky-CRASH-leak-1-small.seed", "text.seed", "json.seed"} {
 		says(t, cat, ExitViolation, "reproduced", "replay "+name)
 		if f, err := campaign.Read(cat, name); err != nil || f.Case.Base.Noisy || !campaign.CutShort(f) {
@@ -103,7 +104,7 @@ func TestNoSmallerCaseReplays(t *testing.T) {
 		t.Errorf("the campaign reports a shrunk case: %s", text)
 	}
 	says(t, cat, ExitViolation, `"problem": "`+want, "campaign leaky --seeds 1 --out . --shrink 1m --format json")
-	says(t, cat, ExitNotDeterministic, want, "shrink leaky-CRASH-leak-1.seed --workers 1")
+	says(t, cat, ExitNotDeterministic, want, "shrink --time 0 leaky-CRASH-leak-1.seed --workers 1")
 	if files, _ := filepath.Glob("*"); len(files) != 1 {
 		t.Errorf("files: %v", files)
 	}
@@ -115,7 +116,7 @@ func TestSearchThatWasCutShortSaysSo(t *testing.T) {
 	says(t, cat, ExitViolation, "not finished; go on with:", "campaign canary --seeds 1 --out . --shrink 1ns --format junit")
 	says(t, cat, ExitViolation, "was cut short", "campaign canary --seeds 1 --out . --shrink 1ns --format junit")
 	says(t, cat, ExitViolation, `"shrink_cut_short": true`, "campaign canary --seeds 1 --out . --shrink 1ns --format json")
-	says(t, cat, ExitPass, "", "shrink canary-ES-term-went-back-1.seed -o a-small.seed")
+	says(t, cat, ExitPass, "", "shrink --time 0 canary-ES-term-went-back-1.seed -o a-small.seed")
 	if text := says(t, cat, ExitPass, "What broke", "explain a-small.seed"); strings.Contains(text, "shrunk") {
 		t.Errorf("after a whole search: %s", text)
 	}
@@ -132,8 +133,27 @@ func TestSearchThatWasCutShortSaysSo(t *testing.T) {
 	says(t, cat, ExitPass, "### This case is not fully shrunk The search for a smaller case was cut short", "explain b-small.seed --format markdown")
 	says(t, cat, ExitPass, `"shrunk": false`, "explain b-small.seed --format json")
 
-	says(t, cat, ExitPass, "b-small.seed: ES/term-went-back", "shrink b-small.seed")
+	says(t, cat, ExitPass, "b-small.seed: ES/term-went-back", "shrink --time 0 b-small.seed")
 	if marked() {
 		t.Error("the seed file still says it after a whole search has ended with the same case")
 	}
+}
+
+func TestShrinkKeepsItsCaseAtALimit(t *testing.T) {
+	t.Chdir(t.TempDir())
+	cat := builtinScenarios(t)
+	says(t, cat, ExitViolation, "", "campaign canary --seeds 1 --out . --shrink 0")
+	const shrink = "shrink canary-ES-term-went-back-1.seed --force -o a.seed "
+	for flags, want := range map[string]string{
+		"--time 1ns":                   `cut short by --time 1ns not finished; go on with: .* shrink a.seed --time 2ns `,
+		"--time 1ns --format json":     `shrink a.seed --time 2ns"`,
+		"--runs 2 --fewest deliveries": `cut short by --runs 2 not finished; .* --runs 4 --fewest deliveries `,
+	} {
+		if text := says(t, cat, ExitPass, "", shrink+flags); !regexp.MustCompile(want).MatchString(strings.ReplaceAll(text, `\ `, "")) {
+			t.Errorf("%s: %s", flags, text)
+		}
+		says(t, cat, ExitPass, "This case is not fully shrunk", "explain a.seed")
+	}
+	says(t, cat, ExitUsage, "--time", shrink+"--time -1s")
+	says(t, cat, ExitPass, "(default 2m0s)", "shrink --help")
 }

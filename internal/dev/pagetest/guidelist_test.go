@@ -6,7 +6,7 @@ const (
 	// lostWrite follows docs/servers/real-servers.md up to lostFile.
 	lostWrite = `sed -i '/folder.Sync()/d' demo/sim/server/main.go
 		simrun --cluster demo campaign mixed --seeds 3 --shrink 0 || test $? = 1
-		simrun shrink simrun-out/mixed-LIN-not-linearizable-3.seed || test $? = 1
+		simrun shrink --time 0 simrun-out/mixed-LIN-not-linearizable-3.seed || test $? = 1
 	`
 	lostFile = "simrun-out/mixed-LIN-not-linearizable-3-small.seed"
 	mend     = "sed -i '/folder.Close()/i check(folder.Sync())' demo/sim/server/main.go\n"
