@@ -207,10 +207,10 @@ func TestReadsAreTold(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		`get-leader k\d from c\d; asks n\d for a read index`, `still leads: a majority has confirmed it; gives n\d the read index \d+/t1`,
-		`receives the read index from n\d; answers c\d#\d+`, `still leads: a majority has confirmed it; answers`,
-		`get-lease k\d from c\d; relies on its lease; answers`, `get-stale k\d from c\d; answers c\d#\d+ from its current state`,
-		`get-sequential k\d from c(\d); answers c\d#\d+ from a state as new as any that c\d has seen`,
+		`get-leader k\d from c\d; asks n\d for a read index`, `believes that it still leads, after a message from n\d; gives n\d the read index \d+/t1`,
+		`receives the read index from n\d; answers c\d#\d+`, `believes that it still leads, after a message from n\d; answers`,
+		`get-lease k\d from c\d; relies on its lease; answers`, `get-stale k\d from c\d; answers c\d#\d+`,
+		`get-sequential k\d from c(\d); answers c\d#\d+`,
 	} {
 		if !regexp.MustCompile(want).MatchString(told.String()) {
 			t.Errorf("%s is never told", want)

@@ -90,7 +90,7 @@ func TestAdviceOnTheSetup(t *testing.T) {
 	advises("-listen=:7002", "dial port 7000 of n1, but it listens at port 7002", 1)
 	edit("cluster.toml", "count = 1", "count = 2")
 	advises("-mistake=none", "n1 and n2 exchanged no data with another server after 5", 1)
-	advises("-mistake=stale", `A read returned an old value. If the servers do not promise linearizable reads, write reads = "stale"`, 1)
+	advises("-mistake=stale", `The run keeps only the weaker guarantee of`, 0)
 	advises("-mistake=refuses", `n2 gave only errors, like "expected quoted string". If that means "not leader"`, 2)
 }
 

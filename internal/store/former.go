@@ -60,8 +60,8 @@ func (t *Tally) FormerOf(identity string, wasShown func(name string, version int
 		return name, version
 	}
 	for _, name := range t.Before[identity] {
-		if wasShown(name, 1) {
-			return name, 1
+		if version := names.VersionBefore(identity); wasShown(name, version) {
+			return name, version
 		}
 	}
 	for _, name := range append([]string{t.Former[identity]}, t.Formers[identity]...) {
@@ -106,7 +106,7 @@ func (m *memory) rename(c *contents, seen map[string][]sight, former map[string]
 		all := []formerName{former[identity]}
 		for _, p := range c.plans {
 			for _, symptom := range p.Tally.Before[identity] {
-				all = append(all, formerName{identity: symptom, version: 1})
+				all = append(all, formerName{identity: symptom, version: names.VersionBefore(identity)})
 			}
 		}
 		for _, name := range all {

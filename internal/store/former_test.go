@@ -90,7 +90,14 @@ func TestACauseTakesOverAllItsSymptoms(t *testing.T) {
 
 func TestAFindingKeepsItsPastWhenItNeedsAWrongClock(t *testing.T) {
 	const old = "LIN/not-linearizable: get saw an old value"
-	const renamed = old + ", with a stopped or wrong clock"
+	keepsItsPast(t, old, old+", with a stopped or wrong clock")
+}
+
+func TestADeletedKeyKeepsThePastOfALostWrite(t *testing.T) {
+	keepsItsPast(t, "LIN/not-linearizable: a write was lost after a restart", "LIN/not-linearizable: a deleted key came back")
+}
+
+func keepsItsPast(t *testing.T, old, renamed string) {
 	s := newStore(t)
 	first, second := checkpoint(1, 1, 1, 10), checkpoint(2, 1, 1, 10)
 	first.show(old, "calm", 1, "")

@@ -140,7 +140,7 @@ func (t *Totals) ownCounters() (all []Counter) {
 	c := &t.Counts
 	if t.Own != nil {
 		for _, n := range t.Own {
-			if n.Group != kind.GroupAssertions {
+			if !kind.HasOwnNames(n.Group) {
 				n.Name = underscored(n.Name)
 			}
 			all = append(all, Counter{n.Group, n.Name, n.Count, n.Doc})

@@ -59,7 +59,7 @@ func (t *Totals) Merge(other *Totals) {
 	}
 }
 
-// mostOwn bounds the counters of a program that puts values into the names of its assertions.
+// mostOwn bounds the counters of a program that puts values into the names of its assertions or milestones.
 const mostOwn = 5000
 
 func (t *Totals) addOwn(own []world.OwnCount) {
@@ -69,7 +69,7 @@ func (t *Totals) addOwn(own []world.OwnCount) {
 	}
 	for i, c := range own {
 		if i >= len(t.Own) || t.Own[i].Name != c.Name {
-			if c.Group != kind.GroupAssertions {
+			if !kind.HasOwnNames(c.Group) {
 				panic("campaign: numbers of two protocols are added: " + c.Name + " is of only one")
 			}
 			i = slices.IndexFunc(t.Own, func(o world.OwnCount) bool { return o.Name == c.Name })
@@ -78,6 +78,18 @@ func (t *Totals) addOwn(own []world.OwnCount) {
 			t.Own[i].Count += c.Count
 		} else if len(t.Own) < mostOwn {
 			t.Own = append(t.Own, c)
+		} else if c.Group == kind.GroupUnlisted {
+			t.addFurther(c)
 		}
+	}
+}
+
+// addFurther counts a milestone whose name has found no room.
+func (t *Totals) addFurther(c world.OwnCount) {
+	c.Name = kind.FurtherMilestones
+	if at := slices.IndexFunc(t.Own, func(o world.OwnCount) bool { return o.Name == c.Name }); at >= 0 {
+		t.Own[at].Count += c.Count
+	} else {
+		t.Own = append(t.Own, c)
 	}
 }

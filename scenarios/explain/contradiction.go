@@ -73,6 +73,9 @@ func contradiction(accounts []checker.Account, named []operationID) *conflict {
 		if source := failedSource(read, changes[read.key]); source != nil {
 			return found(fmt.Sprintf("%v reads the value of %v, which its client had counted as without effect.", read.id(), source.id()), read, source)
 		}
+		if found := afterDelete(read, changes[read.key]); found != nil {
+			return found
+		}
 		if mixed[read.key] {
 			continue
 		}
@@ -115,6 +118,28 @@ func failedDelete(write, read *access, changes []*access) *access {
 	for _, a := range slices.Backward(changes) {
 		if a.Failed && a.Verb == "write" && a.empty && !a.before(write) && !read.before(a) {
 			return a
+		}
+	}
+	return nil
+}
+
+// afterDelete returns the conflict of a read whose value a delete had removed, or nil.
+func afterDelete(read *access, changes []*access) *conflict {
+	var source *access
+	for _, a := range changes {
+		writesValue := !a.Failed && !read.empty && fmt.Sprint(a.leaves()) == read.value
+		if a.Verb != "write" && a.Verb != "cas" || writesValue && source != nil { // then the value can have another source
+			return nil
+		}
+		if writesValue {
+			source = a
+		}
+	}
+	for _, a := range slices.Backward(changes) {
+		isDelete := a.Verb == "write" && a.empty && !a.Failed
+		if isDelete && source != nil && source.before(a) && a.before(read) {
+			return found(fmt.Sprintf("The delete %v had ended before %v began, but %[2]v reads the older value of %v, which had ended before %[1]v began.",
+				a.id(), read.id(), source.id()), read, a, source)
 		}
 	}
 	return nil

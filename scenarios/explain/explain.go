@@ -35,6 +35,11 @@ type Explanation struct {
 	// beginnings. Why says why they cannot all be right; it is "" if the record does not show that.
 	Operations []Operation
 	Why        string
+	// Votes says for two leaders, and for similar violations, which votes each winner had. The further lines of a text are items.
+	Votes []string
+	// Snapshots says from which snapshots the wrong state of a real server comes. SnapshotSteps has the numbers of their events.
+	Snapshots     []string
+	SnapshotSteps []uint64
 	// Stack has the frames of a program that failed by itself: its own first, then those of the runtime.
 	// At a standstill, it says where the goroutines of programs wait.
 	Stack []string
@@ -63,7 +68,6 @@ type Explanation struct {
 	rows       []row    // of Story
 	followed   []string // the words of Followed
 	origins    []string // see history.origins
-	snapshots  []string // see history.snapshots
 	goroutines []goroutines
 	drawsLogs  bool // Servers is a picture of logs
 	real       bool // the servers are those of a cluster.toml
@@ -183,11 +187,12 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 	}
 	repeatsLast := func(k Event) bool { return k.At == last.At && strings.Join(k.Procs, ",")+" "+k.Text == last.Text }
 	e.Key = append(slices.DeleteFunc(h.key(), repeatsLast), last)
-	e.tenures = h.tenures(last)
+	e.tenures, e.Votes = h.tenures(last), h.votes()
 	e.addDetails(h, last)
 	if e.real {
 		e.origins = h.origins(e.Operations)
-		e.snapshots = h.snapshots(e.Operations)
+		e.Snapshots = h.snapshots(e.Operations)
+		e.SnapshotSteps = h.snapshotSteps
 		e.tellStory()
 	}
 	if len(words) > 0 {

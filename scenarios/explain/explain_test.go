@@ -144,7 +144,7 @@ func TestNamesTheBug(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := explained(t, cat, c, "LIN/read-behind-commit", TextOptions{})
-	mustContain(t, text, "uses its own commit index as the read index, without asking a leader", "was committed before the client sent it",
+	mustContain(t, text, "takes a read index, without waiting for a leader", "was committed before the client sent it",
 		"A linearizable read sees all that was committed when it was asked", "when it handled a request from c", "n1 commits ")
 	if strings.Contains(text, "not shrunk") || strings.Contains(text, "workload.keys") {
 		t.Errorf("a small case:\n%s", text)
@@ -199,7 +199,7 @@ func TestLiveness(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := explained(t, cat, c, "LIVE/no-convergence", TextOptions{})
-	mustContain(t, text, "leads term 1", "Every member applies what is committed after all faults have ended", "The servers at the end of the run", "t1 leads")
+	mustContain(t, text, "leads term 1", "Every member applies what is committed after all faults have ended", "The servers when the violation showed", "t1 leads")
 }
 
 func TestDisturbances(t *testing.T) {
@@ -216,7 +216,7 @@ func TestDisturbances(t *testing.T) {
 		"blackout #0 = at 1s for 2s side n1":      "n1 loses power, and is back after 2s",
 		"power n3 synced t2 #7 = for 250ms":       "n3 loses power in term 2 when a sync has completed and the messages that waited for it have not been sent, and is back after 250ms",
 		"slow-sync n2 #4 = 12ms":                  "sync 5 of n2 takes 12ms longer",
-		"members #0 = at 1s to n1,n2 learners n3": "the operator asks for the membership n1,n2 learners n3",
+		"members #0 = at 1s to n1,n2 learners n3": "the operator asks for the membership n1,n2 learners n3, as far as the core supports that",
 		"lost-write n1 #0 = 250":                  "n1: a sync succeeds without writing one of its sectors (lost-write 250)",
 	} {
 		d, err := v.ParseLine(line)
@@ -252,7 +252,7 @@ func TestMarkdownEscapesText(t *testing.T) {
 	e.Violation.Detail = nasty
 	var b strings.Builder
 	e.Write(&b, TextOptions{Markdown: true})
-	text, _, _ := strings.Cut(b.String(), "### What led to it")
+	text, _, _ := strings.Cut(b.String(), "### What came before it")
 	_, rest, _ := strings.Cut(b.String(), "### What was promised")
 	for _, part := range []string{text, rest} {
 		if n := strings.Count(part, `put \*a\* \<b\>c\</b\> \`+"`d\\`"+` \[e\](http\://f) \@g \- h`); n != 2 {

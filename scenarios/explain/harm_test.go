@@ -167,7 +167,7 @@ func TestLossThatAWarningNamesIsShown(t *testing.T) {
 
 func TestExportIsAtTheLossThatMatters(t *testing.T) {
 	for damaged, want := range [][]string{
-		{"What else led to it", "loses /old", "--at before:0.100000,after:0.100000"},
+		{"What else came before it", "loses /old", "--at before:0.100000,after:0.100000"},
 		{"Earlier damage", "loses /old", "since c1#1 began", "--at before:0.001000,after:0.001000"},
 	} {
 		p := newPlay()

@@ -139,7 +139,7 @@ func (e *Explanation) writeOdd(p *page) {
 	}
 	p.events(rows, own, true)
 	if len(others) > 0 {
-		p.head("What else led to it")
+		p.head("What else came before it")
 		p.events(nil, others, true)
 	}
 }

@@ -158,7 +158,7 @@ func (h *history) operation(id operationID) (o Operation, found bool) {
 		}
 		switch e.Kind {
 		case kind.Invoked:
-			o.What, o.Began, found = sim.Printable(e.Str("what")), e.At, true
+			o.What, o.Began, found = sim.Printable(e.Str("what")), timeOf(e), true
 		case kind.Handled:
 			handles(e.Proc)
 		case kind.Told:
@@ -177,6 +177,9 @@ func (h *history) operation(id operationID) (o Operation, found bool) {
 	}
 	return o, found
 }
+
+// timeOf returns when an event has happened. That of a bulk read comes only with its response.
+func timeOf(e *record.Event) sim.Time { return cmp.Or(sim.Time(e.Int("began")), e.At) }
 
 func isRedirect(e *record.Event) bool { return e.Kind == kind.Told && e.Value("redirect") != nil }
 

@@ -27,6 +27,8 @@ type history struct {
 	words   *vocabulary
 	names   []string // of the things that the violation is about
 	damages []uint64 // the numbers of the events of findDamages
+
+	snapshotSteps []uint64 // the numbers of the events that history.snapshots has named
 }
 
 func newHistory(r *record.Record, f *record.Finding) *history {
@@ -157,8 +159,10 @@ func (h *history) steps() (all []uint64) {
 // the processes do.
 func tells(e *record.Event) bool {
 	switch e.Kind {
-	case kind.Step, kind.Sent, kind.Delivered, kind.Lost, kind.Link, kind.State, kind.Situation, kind.Violation, kind.Waits, kind.Paused, kind.Inspected, kind.Differed:
+	case kind.Step, kind.Sent, kind.Delivered, kind.Lost, kind.Link, kind.State, kind.Violation, kind.Waits, kind.Paused, kind.Inspected, kind.Differed:
 		return false
+	case kind.Situation:
+		return e.Str("milestone") != ""
 	case kind.BlockedWrite, kind.ShortRead: // most are harmless; see shortfalls
 		return false
 	case kind.Log:
@@ -243,7 +247,7 @@ const late = sim.Time(50 * time.Millisecond)
 // event returns an event of the record as one of an explanation.
 func (h *history) event(e *record.Event) Event {
 	one := Event{
-		Number: e.Number, At: e.At, Text: sim.Printable(e.Text), Log: e.Kind == kind.Log, Contradicted: slices.Contains(h.against, e.Number),
+		Number: e.Number, At: timeOf(e), Text: sim.Printable(e.Text), Log: e.Kind == kind.Log, Contradicted: slices.Contains(h.against, e.Number),
 		traits: traits{same: e.Kind + e.Text, server: h.isServer(e.Proc), mark: e.Int("mark"), subject: h.isSubject(e)},
 	}
 	one.life = e.Str("file") != ""

@@ -101,7 +101,7 @@ func (r *Rare) Title() string {
 func (l *RareLine) Sentence() string { return l.Text + l.counts() }
 
 func (l *RareLine) counts() string {
-	return fmt.Sprintf(" (%s here, in %s)", sentences.Counted(l.Times+1, "time"), sentences.Counted(int(l.Runs), "passing run"))
+	return fmt.Sprintf(" (%s of this kind here, in %s)", sentences.Counted(l.Times+1, "line"), sentences.Counted(int(l.Runs), "passing run"))
 }
 
 // enoughPassing is the number of runs below which many ordinary lines look rare.
@@ -116,7 +116,7 @@ func (r *Rare) write(p *page) {
 	case r.Runs == 0:
 		p.paragraph("  ", "The file has no passing runs to compare with.")
 	case len(r.Lines) == 0:
-		p.paragraph("  ", "Passing runs also have each kind of line from before the violation.")
+		p.paragraph("  ", "No line from before the violation is rare, apart from any that it quotes.")
 	default:
 		p.block(func(w io.Writer) {
 			for _, l := range r.Lines {

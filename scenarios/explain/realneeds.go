@@ -42,13 +42,14 @@ func (h *history) realNeeds() (all []string) {
 	for _, e := range steps {
 		text := sim.Printable(e.Text)
 		if happened := h.Event(e.Number); happened != nil {
-			text = "at " + seconds(happened.At) + " " + text
+			text = "at " + seconds(timeOf(happened)) + " " + text
 		}
 		all = append(all, h.capital(text)+".")
 	}
 	all = append(all, h.sentences(h.settings(), "setting")...)
 	timings := slices.DeleteFunc(linesOf(&h.Summary, sim.ClassTiming), func(line record.Event) bool {
-		return line.Str("name") == "search" // the version of the search is not a condition of the servers
+		// These say how a seed has chosen the lines that the case now lists.
+		return slices.Contains([]string{"search", "wide", "triggers", "sweep"}, line.Str("name"))
 	})
 	for len(timings) > 0 {
 		first, before := timings[0], len(timings)

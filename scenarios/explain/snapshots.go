@@ -39,6 +39,7 @@ func (h *history) snapshots(operations []Operation) (items []string) {
 			items = append(items, h.notRestored(server)...)
 		}
 		for depth := 0; load != nil && depth < maxLoads; depth++ {
+			h.snapshotSteps = append(h.snapshotSteps, load.Number)
 			origin, written := h.originOf(load)
 			text := loadWords(load) + origin
 			if depth > 0 {
@@ -90,6 +91,7 @@ func (h *history) notRestored(server string) []string {
 	if start == nil || saved == nil || saved.Number > start.Number {
 		return nil
 	}
+	h.snapshotSteps = append(h.snapshotSteps, saved.Number)
 	return []string{fmt.Sprintf("%s It has reported no restore since its start at %s.", loadWords(saved), seconds(start.At))}
 }
 
@@ -101,6 +103,9 @@ func (h *history) originOf(load *record.Event) (text string, written *record.Eve
 		return h.lastOf(server, before.Number, func(e *record.Event) bool { return isStep(e, steps...) && e.Int("index") == index })
 	}
 	for e := load; e != nil && index > 0; {
+		if !isStep(e, kind.SnapshotSends) {
+			h.snapshotSteps = append(h.snapshotSteps, e.Number)
+		}
 		switch kind.SnapshotStep(e.Kind) {
 		case kind.SnapshotTaken:
 			text += fmt.Sprintf(" %s wrote it at %s.", e.Proc, seconds(e.At))

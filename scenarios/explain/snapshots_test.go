@@ -32,11 +32,11 @@ func withSnapshots(steps string) *play {
 
 func wantSnapshots(t *testing.T, e *Explanation, want string) {
 	t.Helper()
-	if got := regexp.MustCompile(` at \d+\.\d+`).ReplaceAllString(strings.Join(e.snapshots, " "), ""); got != want {
+	if got := regexp.MustCompile(` at \d+\.\d+`).ReplaceAllString(strings.Join(e.Snapshots, " "), ""); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	text := written(t, e, TextOptions{})
-	if inOrder(t, text, e.snapshots...); strings.Count(text, "STEP") > maxRowsNewest {
+	if inOrder(t, text, e.Snapshots...); strings.Count(text, "STEP") > maxRowsNewest {
 		t.Error("snapshots flood the story:\n", text)
 	}
 }

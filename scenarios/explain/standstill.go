@@ -127,7 +127,11 @@ func (h *history) states() (lines []string, drawn bool) {
 			lines = append(lines, drawLog(s, max(first, last-maxEntries+1, 1), last, wide))
 			continue
 		}
-		lines = append(lines, s.Proc+" "+sim.Printable(cmp.Or(s.Text, s.Str("status")))+h.cutsOf(s))
+		text := sim.Printable(cmp.Or(s.Text, s.Str("status")))
+		if h.System == realServers { // it need not report that it steps down
+			text = strings.Replace(text, ", leads", ", has reported that it leads", 1)
+		}
+		lines = append(lines, s.Proc+" "+text+h.cutsOf(s))
 	}
 	return lines, last > 0
 }

@@ -22,6 +22,7 @@ type TextOptions struct {
 	Markdown bool   // for an issue tracker: each paragraph is one line, because it keeps line ends
 	All      bool   // all events in the causal past
 	CutShort bool   // the case comes from a search for a smaller case that did not finish
+	AsFound  bool   // the case is not known to come from a search for a smaller one
 	Shrink   string // the command that shrinks the case; "" for none
 	View     string // the command that shows the run in the browser; "" for none
 	Follow   string // the command that follows a word through the logs; "" for none
@@ -56,6 +57,15 @@ func (p *page) paragraph(first, text string) {
 		return
 	}
 	wrap(p, first, strings.Repeat(" ", len(first)), text)
+}
+
+// withItems writes the first line of a text as a paragraph, and the others as a list.
+func (p *page) withItems(first, text string) {
+	lines := strings.Split(text, "\n")
+	p.paragraph(first, lines[0])
+	for _, item := range lines[1:] {
+		p.paragraph(strings.Repeat(" ", len(first))+"- ", item)
+	}
 }
 
 // block writes lines whose layout matters. In Markdown, no text in them can end their fence.
@@ -132,7 +142,8 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	}
 	e.writeOperations(p)
 	p.list("The first operations with the values that it names", e.origins)
-	p.list("The snapshots behind the state, which need not be the cause", e.snapshots)
+	p.list("The snapshots behind the state, which need not be the cause", e.Snapshots)
+	e.writeVotes(p)
 	e.Rare.write(p)
 	standstill, logs := e.Violation.Property == checker.Liveness || len(e.goroutines) > 0, e.real || hasLogs(e.Events)
 	if !standstill {
@@ -161,7 +172,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		e.writeNeeds(p)
 	}
 	if !isBrief {
-		p.head("What led to it")
+		p.head("What came before it")
 		rows := e.choose(o.All)
 		p.events(rows, rows, logs)
 	}
@@ -225,6 +236,9 @@ func (p *page) events(explained, rows []row, logs bool) {
 
 func (e *Explanation) writeNeeds(p *page) {
 	head := "What the failure needs"
+	if !e.Shrunk || p.CutShort || p.AsFound {
+		head = "What the failure may need"
+	}
 	if !e.Shrunk || p.CutShort {
 		title, advice := "This case is not shrunk", "It has steps that may not matter: most of what follows has probably nothing to do with the violation. Look for a smaller case first"
 		if p.CutShort {
@@ -235,7 +249,6 @@ func (e *Explanation) writeNeeds(p *page) {
 		if p.Shrink != "" {
 			fmt.Fprintf(p, "\n    %s\n", p.Shrink)
 		}
-		head = "What the failure may need"
 	}
 	p.head(head)
 	needs := e.Needs
@@ -243,11 +256,7 @@ func (e *Explanation) writeNeeds(p *page) {
 		needs = e.wholeNeeds
 	}
 	for i, need := range needs {
-		lines := strings.Split(need, "\n")
-		p.paragraph(fmt.Sprintf("%3d. ", i+1), lines[0])
-		for _, item := range lines[1:] {
-			p.paragraph("     - ", item)
-		}
+		p.withItems(fmt.Sprintf("%3d. ", i+1), need)
 	}
 }
 
@@ -308,7 +317,7 @@ func (e *Explanation) writeServers(p *page) {
 		head = "The servers when the last of these responses arrived"
 	}
 	if e.Violation.Property == checker.Liveness || e.Violation.Property == checker.Bound {
-		head = "The servers at the end of the run"
+		head = "The servers when the violation showed"
 	}
 	if e.real && (e.Violation.Rule == "quorum-without-answer" || e.Violation.Rule == "no-failover") {
 		head = "The servers during the outage"
@@ -318,7 +327,7 @@ func (e *Explanation) writeServers(p *page) {
 		return
 	}
 	p.head(head)
-	p.paragraph("  ", "Each line has the term and the role of a server, and the terms of the last entries in its log. Entries before the bar are committed.")
+	p.paragraph("  ", "Each line has the term and the role of a server, and the terms of the last entries in its log. The bar follows its commit index.")
 	over := 0 // the same columns are left out of each line
 	for _, line := range e.Servers {
 		over = max(over, len(line)-(Width-4))

@@ -75,11 +75,11 @@ func Situations() [situationEnd]SituationSpec {
 		SituationTwoLeaders:         {"two-leaders-at-once", "a server becomes leader while that of an earlier term still believes that it leads (A6, C9.6)", false},
 		SituationCutOffLeaderWrite:  {"write-to-cut-off-leader", "a leader appends an operation to its log although a later term already has a leader (C9.6)", false},
 		SituationOldLeaderDeposed:   {"old-leader-deposed", "a leader hears of a larger term and becomes a follower (C4, C9.6)", false},
-		SituationLeaderGaveUp:       {"leader-gave-up", "a leader steps down because it has reached no majority for an election timeout", false},
+		SituationLeaderGaveUp:       {"leader-gave-up", "a leader that is still a voter steps down within its term", false},
 		SituationSurplusOverwritten: {"surplus-overwritten", "a follower loses the entries by which its log was longer than that of its leader at the election (C9.7)", false},
 		SituationSplitVote:          {"split-vote", "a term ends without a leader, although several servers were candidates in it (C7)", true},
 		SituationOlderLogRefused:    {"older-log-refused", "a server refuses its vote to a candidate with an older log (C6)", true},
-		SituationVoteTaken:          {"vote-taken", "a server refuses its vote because it has voted for another candidate in this term (C6)", true},
+		SituationVoteTaken:          {"vote-taken", "a server refuses its vote after it has voted for another candidate in this term (C6)", true},
 		SituationTermsSkipped:       {"terms-skipped", "a server misses a term that had a leader (A6)", false},
 
 		SituationExLeaderReached:     {"forward-met-no-leader", "a forwarded request reaches a server that is not the leader, or no longer (A4)", false},

@@ -80,6 +80,7 @@ type story struct {
 
 	logs          []shownLog   // by server - 1
 	states        []shownState // by server - 1, with record
+	received      []received   // by server - 1
 	violations    int          // of the judges of package checker that have their events
 	saidCommitted uint64       // the line says that entries up to here are committed
 	saidMany      bool         // these are several entries
@@ -110,7 +111,7 @@ func newStory(w *Watcher, c *Config) *story {
 	events, _ := c.Narrator.(EventNarrator)
 	s := &story{
 		events: events, watcher: w, out: c.Narrator, next: c.Tracer, logs: make([]shownLog, c.Slots), choices: make(map[operation]string),
-		refusals: make(map[voteQuestion]string),
+		refusals: make(map[voteQuestion]string), received: make([]received, c.Slots),
 	}
 	if c.Narrator == nil {
 		s.record, s.states = c.Events, make([]shownState, c.Slots)

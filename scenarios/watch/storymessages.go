@@ -41,7 +41,11 @@ func (s *story) messageSent(n *Server, m *raft.Message) {
 		s.addClause(n.proc, as(kind.GaveReadIndex, "peer", peer, "index", m.Index), "gives %s the read index %s", to, s.log(n.proc).indexText(m.Index, m.Index))
 	case raft.MsgAppResp:
 		if m.Reject && m.Term == n.status.Term && n.status.Lead == m.To {
-			s.addClause(n.proc, as(kind.RefusedAppend, "peer", peer, "term", m.Term), "refuses an append of n%d: the entry before it is missing or differs", m.To)
+			why := ""
+			if s.received[n.id-1].misfits[misfit{leader: m.To, index: m.Index}] {
+				why = ": the entry before it is missing or differs"
+			}
+			s.addClause(n.proc, as(kind.RefusedAppend, "peer", peer, "term", m.Term), "refuses an append of n%d%s", m.To, why)
 		}
 	}
 }
@@ -81,8 +85,8 @@ type voteQuestion struct {
 	pre       bool
 }
 
-// refusalReason says why a server may refuse the vote that m asks for. It uses only the request and
-// what the server knows before it handles the request. It returns "" if there is no reason.
+// refusalReason says what speaks against the vote that m asks for, or returns "". It uses only the request and
+// what the server knows before it handles the request.
 func refusalReason(id uint64, st *raft.Status, m *raft.Message) string {
 	sameTerm := m.Term == st.Term
 	switch {
@@ -92,13 +96,13 @@ func refusalReason(id uint64, st *raft.Status, m *raft.Message) string {
 		return fmt.Sprintf(": it has voted for itself in term %d", st.Term)
 	case sameTerm && st.Vote != raft.None && st.Vote != m.From:
 		return fmt.Sprintf(": it has voted for n%d in term %d", st.Vote, st.Term)
-	case st.Role == raft.StateLeader:
-		return fmt.Sprintf(": it leads term %d", st.Term)
-	case sameTerm && st.Vote != m.From && st.Lead != raft.None:
-		return fmt.Sprintf(": it follows n%d in term %d", st.Lead, st.Term)
 	case m.LogTerm < st.LastTerm || m.LogTerm == st.LastTerm && m.Index < st.LastIndex:
 		return fmt.Sprintf(": the log of n%d is older, it ends at %s and not at %s", m.From,
 			entryName(m.Index, m.LogTerm), entryName(st.LastIndex, st.LastTerm))
+	case st.Role == raft.StateLeader && (sameTerm || m.Type == raft.MsgPreVote):
+		return fmt.Sprintf(", while it leads term %d", st.Term)
+	case sameTerm && st.Vote != m.From && st.Lead != raft.None:
+		return fmt.Sprintf(", while it follows n%d in term %d", st.Lead, st.Term)
 	}
 	return ""
 }
@@ -129,6 +133,7 @@ func (s *story) messageArrived(n *Server, m *raft.Message) {
 	if s == nil {
 		return
 	}
+	s.receive(n, m)
 	s.answered = false
 	s.asked = turn{}
 	if m.Type == raft.MsgReadIndex {
@@ -140,14 +145,20 @@ func (s *story) messageArrived(n *Server, m *raft.Message) {
 }
 
 func (s *story) messageHandled(n *Server, m *raft.Message) {
-	if s == nil || !n.host.Up() || n.host.Dying() {
+	if s == nil || !n.host.Running() || n.host.Dying() || s.answered {
 		return
 	}
-	const because = "it has just heard from a leader"
+	vote, when := "vote", ""
 	switch {
-	case m.Type == raft.MsgPreVote && !s.answered:
-		s.addClause(n.proc, aboutVote(kind.RefusedVote, m.From, m.Term).milestone(), "ignores n%d's request for a pre-vote in term %d: %s", m.From, m.Term, because)
-	case m.Type == raft.MsgVote && m.Term > n.host.Status().Term:
-		s.addClause(n.proc, aboutVote(kind.RefusedVote, m.From, m.Term).milestone(), "ignores n%d's request for a vote in term %d: %s", m.From, m.Term, because)
+	case m.Type == raft.MsgPreVote && len(n.writes) == 0: // otherwise the response may wait for the disk
+		vote = "pre-vote"
+	case m.Type != raft.MsgVote || m.Term <= n.host.Status().Term:
+		return
 	}
+	if n.status.Role == raft.StateLeader {
+		when = fmt.Sprintf(", while it leads term %d", n.status.Term)
+	} else if s.hearsLeader(n) {
+		when = soonAfterLeader
+	}
+	s.addClause(n.proc, aboutVote(kind.RefusedVote, m.From, m.Term).milestone(), "ignores n%d's request for a %s in term %d%s", m.From, vote, m.Term, when)
 }

@@ -3,6 +3,7 @@ package watch
 import (
 	"fmt"
 
+	"raftsim/faults"
 	"raftsim/internal/run/kind"
 	"raftsim/raft"
 	"raftsim/raft/client"
@@ -33,12 +34,14 @@ func (s *story) readConfirmed(n *Server, id, seq uint64) {
 		return
 	}
 	s.startLine(n.proc)
-	switch {
+	switch last := s.justReceived(n); {
 	case n.status.Role != raft.StateLeader && s.justAsked(n): // no answer can have arrived since
-		s.addClause(n.proc, as(kind.ConfirmedRead).about(id, seq), "uses its own commit index as the read index, without asking a leader")
+		s.addClause(n.proc, as(kind.ConfirmedRead).about(id, seq), "takes a read index, without waiting for a leader")
+	case n.status.Role != raft.StateLeader && last.kind == raft.MsgReadIndexResp:
+		s.addClause(n.proc, as(kind.ConfirmedRead, "peer", sim.ProcID(last.from)).about(id, seq), "receives the read index from n%d", last.from)
 	case n.status.Role != raft.StateLeader:
-		s.addClause(n.proc, as(kind.ConfirmedRead, "peer", sim.ProcID(n.status.Lead)).about(id, seq), "receives the read index from n%d", n.status.Lead)
-	case s.leaseRead == operation{id, seq}: // the server did not have to ask other servers
+		s.addClause(n.proc, as(kind.ConfirmedRead).about(id, seq), "takes a read index")
+	case s.leaseRead == operation{id, seq} && s.watcher.config.Raft.LeaseReads: // the server did not have to ask other servers
 		s.addClause(n.proc, as(kind.UsedLease, "term", n.status.Term).about(id, seq), "relies on its lease")
 	default:
 		s.leadershipConfirmed(n)
@@ -53,13 +56,15 @@ func (s *story) leadershipConfirmed(n *Server) {
 	if s.startLine(n.proc); !s.saidLeads {
 		s.saidLeads = true
 		confirmed := as(kind.ConfirmedRead, "term", n.status.Term)
-		switch {
+		switch last := s.justReceived(n); {
+		case !s.justAsked(n) && last.from != 0:
+			s.addClause(n.proc, confirmed, "believes that it still leads, after a message from n%d", last.from)
 		case !s.justAsked(n):
-			s.addClause(n.proc, confirmed, "still leads: a majority has confirmed it")
-		case s.watcher.run.Voters().Len() == 1:
+			s.addClause(n.proc, confirmed, "believes that it still leads")
+		case s.watcher.run.Voters() == faults.SideOf(n.proc):
 			s.addClause(n.proc, confirmed, "still leads: it is the only voter")
 		default: // no answer can have arrived since
-			s.addClause(n.proc, confirmed, "assumes that it still leads, without asking other servers")
+			s.addClause(n.proc, confirmed, "assumes that it still leads, without waiting for other servers")
 		}
 	}
 }
@@ -86,12 +91,6 @@ func (s *story) replySent(n *Server, r *client.Reply) {
 	reply := handled(r.Client, seq).with("reply", r.Status.String())
 	switch r.Status {
 	case client.ReplyOK:
-		switch s.watcher.session.Asked(r.Client, seq) {
-		case client.ReadStale:
-			what += " from its current state"
-		case client.ReadSequential:
-			what += fmt.Sprintf(" from a state as new as any that c%d has seen", r.Client)
-		}
 		s.addClause(n.proc, reply, "answers %s", what)
 	case client.ReplyRedirect:
 		s.addClause(n.proc, reply, "tells %s that n%d leads", what, r.Leader)

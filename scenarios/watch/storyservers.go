@@ -12,6 +12,7 @@ func (s *story) recovered(n *Server, initial *raft.InitialState) {
 		return
 	}
 	s.startLine(n.proc)
+	s.received[n.id-1] = received{}
 	log := s.log(n.proc)
 	log.reset(initial.Offset)
 	log.snapshot = initial.Snapshot.Index
@@ -118,20 +119,13 @@ func (s *story) roleChanged(n *Server, st *raft.Status) {
 	led := was.Role == raft.StateLeader
 	switch {
 	case led && st.Role != raft.StateLeader && st.Term == was.Term:
-		switch {
-		case !s.watcher.run.Voters().Has(n.proc):
-			s.addClause(n.proc, as(kind.SteppedDown, "term", st.Term).milestone(), "steps down: it is not a member any more")
-		case st.Stalled:
-			s.addClause(n.proc, as(kind.SteppedDown, "term", st.Term).milestone(), "steps down: its disk or its state machine hangs")
-		default:
-			s.addClause(n.proc, as(kind.SteppedDown, "term", st.Term).milestone(), "steps down: it has reached no majority for an election timeout")
-		}
+		s.addClause(n.proc, as(kind.SteppedDown, "term", st.Term).milestone(), "steps down%s", s.stepDownWords(n, st))
 		s.drawPending = true
 	case led && st.Term != was.Term:
-		s.addClause(n.proc, as(kind.SteppedDown, "term", st.Term).milestone(), "steps down: it hears of term %d", st.Term)
+		s.addClause(n.proc, as(kind.SteppedDown, "term", st.Term).milestone(), "steps down%s", s.termWords(n, st.Term))
 		s.drawPending = true
 	case was.Role == raft.StateCandidate && st.Role == raft.StateFollower && st.Term > was.Term:
-		s.addClause(n.proc, as(kind.Followed, "term", st.Term).milestone(), "gives up its election: it hears of term %d", st.Term)
+		s.addClause(n.proc, as(kind.Followed, "term", st.Term).milestone(), "gives up its election%s", s.termWords(n, st.Term))
 	case was.Role == raft.StateCandidate && st.Role == raft.StateFollower:
 		s.addClause(n.proc, as(kind.Followed, "term", st.Term), "follows in term %d", st.Term)
 	case st.Term > was.Term+1 && was.Term > 0 && st.Role == raft.StateFollower:
@@ -140,12 +134,16 @@ func (s *story) roleChanged(n *Server, st *raft.Status) {
 		s.addClause(n.proc, as(kind.EnteredTerm, "term", st.Term).routine(), "enters term %d", st.Term)
 	}
 	switch {
+	case st.Role == raft.StatePreCandidate && was.Role != raft.StatePreCandidate && s.hearsLeader(n):
+		s.addClause(n.proc, as(kind.TimedOut, "term", st.Term).milestone(), "begins an election"+soonAfterLeader)
 	case st.Role == raft.StatePreCandidate && was.Role != raft.StatePreCandidate:
 		s.addClause(n.proc, as(kind.TimedOut, "term", st.Term).milestone(), "hears from no leader")
 	case st.Role == raft.StateCandidate && (was.Role != raft.StateCandidate || st.Term != was.Term):
 		s.addClause(n.proc, as(kind.Stood, "term", st.Term).milestone(), "stands for election in term %d", st.Term)
+		s.received[n.id-1].votes = nil
 	case st.Role == raft.StateLeader && (!led || st.Term != was.Term):
-		s.addClause(n.proc, as(kind.Led, "term", st.Term).milestone(), "leads term %d", st.Term)
+		s.addClause(n.proc, s.withVotes(n, as(kind.Led, "term", st.Term).milestone()), "leads term %d", st.Term)
+		s.received[n.id-1].votes = nil
 		s.drawPending = true
 	}
 }

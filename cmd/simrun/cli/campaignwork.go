@@ -64,11 +64,11 @@ func writeUntriedAdditions(w io.Writer, r *scenarios.Result) {
 	if r == nil {
 		return
 	}
-	const advice = "its run has %s, and replay says whether it needs them; if the server %s on purpose, %s under [snapshots]"
+	const note = "its run has %s, and replay says whether it needs them"
 	if r.Evidence.Snapshots.BulkWrites > 0 {
-		wrap(w, "  ", "    ", fmt.Sprintf(advice, "bulk writes", "limits its keys", "set bulk_writes = 0"))
+		wrap(w, "  ", "    ", fmt.Sprintf(note, "bulk writes"))
 	}
 	if r.Evidence.Snapshots.TimeJumps > 0 {
-		wrap(w, "  ", "    ", fmt.Sprintf(advice, "time jumps", "lets values expire", "lower time_jump"))
+		wrap(w, "  ", "    ", fmt.Sprintf(note, "time jumps"))
 	}
 }

@@ -9,10 +9,10 @@ import (
 )
 
 func TestAFindingWithoutASecondRunNamesWhatRaftsimHasAdded(t *testing.T) {
-	for key, added := range map[string]evidence.Snapshots{"bulk_writes": {BulkWrites: 1}, "time_jump": {TimeJumps: 1}} {
+	for key, added := range map[string]evidence.Snapshots{"bulk writes": {BulkWrites: 1}, "time jumps": {TimeJumps: 1}} {
 		var text strings.Builder
 		writeUntriedAdditions(&text, &scenarios.Result{Evidence: evidence.Counts{Snapshots: added}})
-		if got := text.String(); !strings.Contains(got, key) || strings.Count(got, "[snapshots]") != 1 {
+		if got := text.String(); !strings.Contains(got, key) || strings.Contains(got, "[snapshots]") {
 			t.Errorf("%s: got %q", key, got)
 		}
 	}

@@ -123,9 +123,9 @@ func (a *app) explainFile(path string, all bool, follow []string, hang time.Dura
 	} else if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
-	hasManyDelays := e.Violation.Property == checker.Test && len(e.Needs) > explainedFaults+1
-	isAsFound := hasManyDelays && !strings.Contains(filepath.Base(path), "-small") // a campaign lists all delays of a short test
-	e.Shrunk = e.Shrunk && !run.cutShort && !isAsFound
+	hasManyDelays := e.Violation.Property == checker.Test && len(e.Needs) > explainedFaults+1 // a campaign lists all delays of a short test
+	isAsFound := !strings.Contains(filepath.Base(path), campaign.SmallSuffix)
+	e.Shrunk = e.Shrunk && !run.cutShort && !(isAsFound && hasManyDelays)
 	tested := testedInRecord(&run.Summary)
 	if !run.saved {
 		tested = a.tested(run.Scenario)
@@ -143,7 +143,7 @@ func (a *app) explainFile(path string, all bool, follow []string, hang time.Dura
 		const indent = "    " // of commands in the text
 		return strings.TrimPrefix(foldCommand(indent, indent+"    ", a.program()+" "+name+" "+campaign.Quoted(path)), indent)
 	}
-	o := explain.TextOptions{Markdown: a.format == formatMarkdown, All: all, CutShort: run.cutShort}
+	o := explain.TextOptions{Markdown: a.format == formatMarkdown, All: all, CutShort: run.cutShort, AsFound: isAsFound}
 	if !run.saved {
 		o.Shrink = command("shrink")
 	}

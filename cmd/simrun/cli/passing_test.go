@@ -111,10 +111,10 @@ const (
 )
 
 func TestRareLinesOfTheFirstRun(t *testing.T) {
-	const rare = "skips a block (1 time here, in 0 passing runs)"
+	const rare = "skips a block (1 line of this kind here, in 0 passing runs)"
 	cat := withLogs(t, 1, nil)
 	out := says(t, cat, ExitViolation, "-small.seed", loggingCampaign)
-	out += says(t, cat, ExitPass, "after:", "shrink "+loggingFile)
+	out += says(t, cat, ExitPass, "after:", "shrink --time 0 "+loggingFile)
 	out += says(t, cat, ExitPass, rare, "explain "+loggingFile)
 	if strings.Contains(out, "differs from") || strings.Count(out, " here, in ") != 1 {
 		t.Errorf("one line is rare, and the small case has it:\n%s", out)
@@ -146,8 +146,8 @@ func TestRareLinesThatASmallCaseLoses(t *testing.T) {
 	says(t, cat, ExitViolation, lost, loggingCampaign)
 	says(t, cat, ExitViolation, "has lost its rare log lines", "report store --format json")
 	says(t, cat, ExitPass, lost, "explain simrun-out/logging-CRASH-leak-1-small.seed")
-	says(t, cat, ExitPass, lost, "shrink --force -o "+loggingFile+" "+loggingFile)
-	says(t, cat, ExitPass, "skips a block (1 time", "explain "+loggingFile)
+	says(t, cat, ExitPass, lost, "shrink --time 0 --force -o "+loggingFile+" "+loggingFile)
+	says(t, cat, ExitPass, "skips a block (1 line", "explain "+loggingFile)
 }
 
 func TestShrinkStaysWithinItsRuns(t *testing.T) {

@@ -2,7 +2,11 @@ package names
 
 // This file names the failures that need a stopped or wrong clock.
 
-import "raftsim/checker"
+import (
+	"cmp"
+
+	"raftsim/checker"
+)
 
 // RenameByClock says in the name of a violation that it goes away with true clocks.
 func RenameByClock(v *checker.Violation) {
@@ -10,7 +14,8 @@ func RenameByClock(v *checker.Violation) {
 	if v.Mark != "" {
 		mark = v.Mark + ", " + mark
 	}
-	Rename(v, Commit6f751d4e, mark)
+	Set(v, Commit6f751d4e, cmp.Or(In(*v, Commit6f751d4e), v.Identity()))
+	v.Mark = mark
 }
 
 // NeedsClock reports whether a name is from RenameByClock.
@@ -24,6 +29,8 @@ func BeforeClock(name string) (former string, version int) {
 // withoutClock undoes RenameByClock.
 func withoutClock(v checker.Violation) checker.Violation {
 	_, v.Mark = checker.SplitIdentity(checker.WithoutClock(v.Identity()))
-	Set(&v, Commit6f751d4e, "")
+	if In(v, Commit6f751d4e) == Listed(v.Identity()) {
+		Set(&v, Commit6f751d4e, "")
+	}
 	return v
 }

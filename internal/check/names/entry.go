@@ -59,7 +59,7 @@ func (e Entry) Covers(v checker.Violation) bool {
 			return true
 		}
 	}
-	isNamed := e.Finding == "" || e.Finding == Listed(v.Identity())
+	isNamed := e.Finding == "" || e.Finding == Listed(v.Identity()) || e.Finding == In(v, Commit6f751d4e)
 	return (isNamed || !e.Exact && e.hasFirstName(v)) && IsAbout(e.Rule, v.Signature())
 }
 
@@ -108,7 +108,8 @@ func EntryLines(name string, l Limits) []string {
 // inVersion returns the name that a version of the names gives to a violation.
 func inVersion(v checker.Violation, version int) string {
 	for r, row := range releases {
-		if name := In(v, Release(r)); row.version >= version && name != "" {
+		isOfSymptom := Release(r) == Commit6f751d4e && v.MissingSync.Identity != "" // that release also named the cause
+		if name := In(v, Release(r)); row.version >= version && name != "" && !isOfSymptom {
 			return name
 		}
 	}

@@ -83,7 +83,7 @@ func TestMistakesInProductionFiles(t *testing.T) {
 		{"steps", "${captured token}", "x", cli.ExitViolation, "unsealed: false"},
 		{"steps", "auth.token", "auth.tokens", cli.ExitViolation, "n1 has not finished the step in line"},
 		{"steps", "no_effect =", "setup = ['POST /init']\nno_effect =", cli.ExitViolation, "list it under ok in that request"},
-		{"versions", "old=${version}", "old=1${version}", cli.ExitViolation, "leave the request delete out"},
+		{"versions", "old=${version}", "old=1${version}", cli.ExitViolation, "also after a delete"},
 		{"linearizable-http", "old=${old}", "old=x${old}", cli.ExitViolation, "sends an empty ${old}"},
 		{"versions", `version = "version"`, `version = "revision"`, cli.ExitViolation, "the answer has no field revision"},
 	} {

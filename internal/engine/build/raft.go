@@ -68,7 +68,7 @@ func listRaft(built *program.Executable, libraries []raftPackage) error {
 		if !has(l.Constructor) {
 			continue
 		}
-		listed := program.RaftLibrary{Path: l.ImportPath, Reports: l.Files != nil, Frequent: l.Frequent, Verifies: has("(*Raft).VerifyLeader")}
+		listed := program.RaftLibrary{Path: l.ImportPath, Reports: l.Files != nil, Frequent: l.Frequent}
 		if l.ImportPath == l.Module.Path || path.Base(l.Module.Path) == "etcd" {
 			listed.Version = l.Module.release()
 		}

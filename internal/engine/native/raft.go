@@ -1,6 +1,9 @@
 package native
 
 import (
+	"cmp"
+	"strconv"
+
 	"raftsim/internal/engine/abi"
 	"raftsim/internal/run/kind"
 )
@@ -15,6 +18,10 @@ type RaftListener interface {
 	Frequent() bool
 	// Leads says that a node has won an election. A library that has no names for its Raft groups gives 0.
 	Leads(group uint64)
+	// Runs says that a function with a known defect begins: "Raft.VerifyLeader".
+	Runs(function string)
+	// CountsVote says that a candidate counts the vote of a member, which may be itself.
+	CountsVote(voter string, term uint64)
 }
 
 var snapshotSteps = map[int64]kind.SnapshotStep{
@@ -23,13 +30,17 @@ var snapshotSteps = map[int64]kind.SnapshotStep{
 	abi.SimSnapshotRestored: kind.SnapshotRestored, abi.SimSnapshotInstalled: kind.SnapshotInstalled,
 }
 
-func (p *Process) reportOfRaft(report int64, index uint64) int64 {
+func (p *Process) reportOfRaft(report int64, text string, index, voter uint64) int64 {
 	switch listener := p.config.Raft; {
 	case listener == nil:
 	case report == abi.SimLogStartsAfter:
 		listener.StartsAfter(index)
 	case report == abi.SimLeads:
 		listener.Leads(index)
+	case report == abi.SimRuns:
+		listener.Runs(text)
+	case report == abi.SimCountsVote:
+		listener.CountsVote(cmp.Or(text, strconv.FormatUint(voter, 16)), index)
 	case report != abi.SimAsksIfFrequent:
 		listener.Step(snapshotSteps[report], index)
 	case listener.Frequent():

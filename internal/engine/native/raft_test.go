@@ -16,7 +16,11 @@ type raftReports struct{ strings.Builder }
 func (r *raftReports) Step(step kind.SnapshotStep, index uint64) { fmt.Fprintln(r, step, index) }
 func (r *raftReports) StartsAfter(index uint64)                  { fmt.Fprintln(r, "starts after", index) }
 func (r *raftReports) Leads(group uint64)                        { fmt.Fprintln(r, "leads", group) }
-func (r *raftReports) Frequent() bool                            { return false }
+func (r *raftReports) Runs(function string)                      { fmt.Fprintln(r, "runs", function) }
+func (r *raftReports) CountsVote(voter string, term uint64) {
+	fmt.Fprintln(r, "vote of", voter, "in", term)
+}
+func (r *raftReports) Frequent() bool { return false }
 
 func TestACompactionStandsForASnapshot(t *testing.T) {
 	w, reports := newWorld(t, 1), new(raftReports)
@@ -24,7 +28,7 @@ func TestACompactionStandsForASnapshot(t *testing.T) {
 	check(t, err)
 	w.binary, w.n1.config.Raft = binary, reports
 	w.n1.start().finish(Exit{})
-	if want := "starts after 10\nleads 0\nsnapshot-taken 11\n"; reports.String() != want {
+	if want := "runs newRaft\nstarts after 10\nvote of 1 in 1\nleads 0\nsnapshot-taken 11\n"; reports.String() != want {
 		t.Errorf("got %q, want %q", reports, want)
 	}
 }

@@ -48,8 +48,8 @@ func (p *Process) report(c *call) int64 {
 		if wanted {
 			return 1
 		}
-	case kind >= abi.SimSnapshotBegins && kind <= abi.SimLeads:
-		return p.reportOfRaft(kind, uint64(c.Args[3]))
+	case kind >= abi.SimSnapshotBegins && kind <= abi.SimCountsVote:
+		return p.reportOfRaft(kind, string(text), uint64(c.Args[3]), uint64(c.Args[4]))
 	case isAboutC(c):
 		return p.tellAboutC(c)
 	case kind == abi.SimRacePiece:

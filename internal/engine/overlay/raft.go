@@ -1,6 +1,6 @@
 package overlay
 
-// These hooks make the known Raft libraries report their elections, and the steps of their snapshots. If the host wants that, two of them also make
+// These hooks make the known Raft libraries report their elections, the calls that known defects need, and the steps of their snapshots. If the host wants that, two of them also make
 // snapshots frequent. Otherwise no hook may move a run: it must not lock, use a channel or an atomic, or read the clock.
 // The added files are compiled with the language version of the library, which can be very old.
 
@@ -17,7 +17,7 @@ type raftLibrary struct {
 	files, declares   []string
 	constructor       string
 	reports, frequent hookSet
-	leads             []hook // for different releases; without one that fits, raftsim guesses the leader
+	optional          []hook // each is left out if it does not fit; without SimLeads, raftsim guesses the leader
 }
 
 type hookSet struct {
@@ -29,7 +29,12 @@ const setsLastSnapshot = `r\.setLastSnapshot(?:Index)?\(([\w.]+)`
 
 var hashicorp = raftLibrary{
 	files: []string{"raft.go", "replication.go", "future.go"}, declares: []string{"FSMSnapshot", "SnapshotSink"}, constructor: "NewRaft",
-	leads: []hook{{in: "Raft.runLeader", at: `r\.\w+`, before: "simReport(SimLeads, 0)"}},
+	optional: []hook{
+		{in: "Raft.runLeader", at: `r\.\w+`, before: "simReport(SimLeads, 0)"},
+		{in: "Raft.runCandidate", with: "vote.voterID", at: `grantedVotes\+\+`, after: "simReportText(SimCountsVote, string(vote.voterID), vote.Term, 0)"},
+		{in: "Raft.setCurrentTerm", at: `r\.raftState\.setCurrentTerm\((\w+)`, before: "simSetsTerm($1)"},
+		runs("Raft.VerifyLeader"),
+	},
 	reports: hookSet{hooks: []hook{
 		{in: "Raft.takeSnapshot", at: `r\.snapshots\.Create\(.*?(\w+\.index)`, before: "simReport(SimSnapshotBegins, $1)"},
 		{in: "Raft.takeSnapshot", at: setsLastSnapshot, before: "simReport(SimSnapshotTaken, $1)"},
@@ -50,7 +55,11 @@ var hashicorp = raftLibrary{
 
 var etcd = raftLibrary{
 	files: []string{"raft.go", "log_unstable.go"}, declares: []string{"raftLog", "Ready"}, constructor: "newRaft",
-	leads: []hook{{in: "raft.becomeLeader", at: `r\.state = StateLeader`, after: "simReport(SimLeads, 0)"}},
+	optional: []hook{
+		{in: "raft.becomeLeader", at: `r\.state = StateLeader`, after: "simReport(SimLeads, 0)"},
+		{in: "raft.poll", with: ", id, r.Term)", at: `if v \{`, before: `if v && r.state == StateCandidate { simReportText(SimCountsVote, "", r.Term, id) }`},
+		runs("newRaft"),
+	},
 	reports: hookSet{"raftetcd.go", []hook{
 		{in: "MemoryStorage.CreateSnapshot", at: `ms\.snapshot\.Data = `, after: "simCreated(i)"},
 		{in: "raftLog", at: `storage\s`, after: "simFirst uint64"},
@@ -68,7 +77,7 @@ const dragonboatSaves, dragonboatRecovers = "node.doSave|node.doSaveSnapshot", "
 
 var dragonboat = raftLibrary{
 	files: []string{"nodehost.go", "node.go", "snapshotter.go"}, declares: []string{"NodeHost"}, constructor: "newNode",
-	leads: []hook{dragonboatLeads("NodeID", "ClusterID"), dragonboatLeads("ReplicaID", "ShardID")},
+	optional: []hook{dragonboatLeads("NodeID", "ClusterID"), dragonboatLeads("ReplicaID", "ShardID")},
 	reports: hookSet{"raftdragonboat.go", []hook{
 		{in: dragonboatSaves, at: `n\.sm\.Save`, before: "simReport(SimSnapshotBegins, 0)"},
 		{in: dragonboatSaves, at: `n\.ss\.set\w*Index\(([\w.]+)`, before: "simReport(SimSnapshotTaken, $1)"},
@@ -76,6 +85,11 @@ var dragonboat = raftLibrary{
 		{in: dragonboatRecovers, at: `rec\.Initial\w*`, before: "simStep := simRecovers($0, rec.Index)"},
 		{in: dragonboatRecovers, at: `return ((?:ss\.I|i)ndex), nil`, before: "simRecovered(simStep, $1)"},
 	}},
+}
+
+// runs reports each call of a function that a known defect needs.
+func runs(function string) hook {
+	return hook{in: function, at: `\w`, before: fmt.Sprintf("simReportText(SimRuns, %q, 0, 0)", function)}
 }
 
 // dragonboatLeads takes the names that a release has for a node and its group.
@@ -113,7 +127,7 @@ func (l *raftLibrary) hook(p *parsedPackage) *HookedRaft {
 	if err != nil {
 		return &HookedRaft{Constructor: l.constructor, Misfit: err}
 	}
-	for _, h := range l.leads {
+	for _, h := range l.optional {
 		if fitting, err := p.place([]hook{h}); err == nil {
 			reports = append(reports, fitting...)
 		}

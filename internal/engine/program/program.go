@@ -47,6 +47,5 @@ type RaftLibrary struct {
 	Path, Version string // of its package; a copy in another module has no version
 	Reports       bool   // it reports the steps of its snapshots
 	Frequent      bool   // it can take frequent snapshots
-	Verifies      bool   // the program can call VerifyLeader of hashicorp/raft
 	Misfit        string // why this release lacks one of these two, although others have it; or ""
 }

@@ -112,3 +112,31 @@ func TestStepsOfALostBulkWrite(t *testing.T) {
 		t.Errorf("steps.md lacks a bulk write:\n%s", files["steps.md"])
 	}
 }
+
+func TestATitleBlamesNoFault(t *testing.T) {
+	for want, v := range map[string]checker.Violation{
+		"Failure: get missed a write":       {Rule: "not-linearizable", Parts: checker.Parts{Headline: "get missed a write after a power loss"}},
+		"Failure: write lost":               {Rule: "write-lost", Parts: checker.Parts{Headline: "after a restart"}},
+		"A server does not get ready":       {Property: checker.Liveness, Rule: "server-not-ready"},
+		"Failure: exit code 1 after a read": {Rule: "program-ended", Mark: "exit code 1 after a read"},
+	} {
+		if got := title(record.Finding{Violation: v}); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestSnapshotsAndMilestonesAreSteps(t *testing.T) {
+	w := new(record.Writer)
+	w.AddProcess(1, "server")
+	w.Add(1, kind.Command, "", "args", []string{"server"})
+	w.Add(1, string(kind.SnapshotTaken), "has written the unused snapshot", "index", 5)
+	w.Add(1, string(kind.SnapshotTaken), "has written snapshot 9", "index", 9)
+	w.Add(1, string(kind.SnapshotRestored), "has restored snapshot 9", "index", 9)
+	w.Add(1, kind.Situation, "reaches it", "milestone", "caught up")
+	w.Add(1, kind.Panicked, "", "reason", "no key")
+	v := checker.Violation{Property: checker.Crash, Rule: "program-ended", Node: 1, Against: checker.Evidence{Kind: kind.Panicked}}
+	files := Files(w.Finish(record.Summary{System: "native", Verdict: "violation", Findings: []record.Finding{{Violation: v}}}), machinecopy.Moment{})
+	mustHave(t, files, "2. 0.000000 s: Wait until 1 has written snapshot 9.", "3. 0.000000 s: Wait until 1 has restored snapshot 9.",
+		"See 1 reach its milestone `caught up`.", "1 restored the snapshot of index 9")
+}

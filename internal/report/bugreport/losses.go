@@ -12,9 +12,10 @@ import (
 	"raftsim/sim"
 )
 
-// losses names the calls that the power loss at a position has undone.
+// losses names the calls that the power loss at a position has undone, except those that further runs have shown to be harmless.
 func (r *report) losses(i int) string {
 	var causes, lines, lostFolders []string
+	otherwise := " Its disk loses nothing."
 	for _, e := range r.Events[i:] {
 		if e.At > r.Events[i].At {
 			break
@@ -22,6 +23,10 @@ func (r *report) losses(i int) string {
 		file := e.Str("file")
 		isInLostFolder := slices.ContainsFunc(lostFolders, func(folder string) bool { return strings.HasPrefix(file, folder) })
 		if e.Kind != kind.DiskLoss || e.Cause != r.Events[i].Number || isInLostFolder {
+			continue
+		}
+		if slices.Contains(r.harmless, file) {
+			otherwise = " The failure also shows if its disk keeps all changes."
 			continue
 		}
 		if strings.HasSuffix(file, "/") && e.Int("has") < 0 {
@@ -35,7 +40,7 @@ func (r *report) losses(i int) string {
 		}
 		lines[at] += " " + result
 	}
-	return cmp.Or(strings.Join(lines, ""), " Its disk loses nothing.")
+	return cmp.Or(strings.Join(lines, ""), otherwise)
 }
 
 func loss(e *record.Event) (cause, result string) {
@@ -53,7 +58,7 @@ func loss(e *record.Event) (cause, result string) {
 		}
 		return fmt.Sprintf("The %s was not synced by an `fsync` of the directory %s.", call, code(path.Dir(path.Clean(e.Str("file"))))), result
 	}
-	call := "`ftruncate` or `fallocate` of " + file
+	call := "call that changed the size of " + file + " (`ftruncate`, `fallocate`, or `open` with `O_TRUNC`)"
 	switch {
 	case e.Value("written") != nil:
 		call = fmt.Sprintf("`write` to %s at %s", code(cmp.Or(e.Str("written-as"), e.Str("file"))), seconds(sim.Time(e.Int("written"))))

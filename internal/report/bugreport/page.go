@@ -10,6 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
+	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/machinecopy"
 	"raftsim/scenarios/campaign"
@@ -37,6 +38,8 @@ With raftsim and the same setup, case.seed repeats the run.`
 type report struct {
 	*record.Record
 	finding  record.Finding // zero for a run without a violation
+	why      *explain.Explanation
+	harmless []string // the files whose losses the finding does not need
 	commands []*record.Event
 	calls    map[call]*record.Event
 	text     strings.Builder
@@ -51,10 +54,16 @@ type call struct {
 // Files returns the files of the report by their paths, or nil if the record has no command lines.
 func Files(rec *record.Record, at machinecopy.Moment) map[string][]byte {
 	r := &report{Record: rec, calls: map[call]*record.Event{}}
+	if len(rec.Findings) > 0 {
+		r.finding = rec.Findings[0]
+	}
 	files := map[string][]byte{"case.seed": []byte(rec.Case)}
 	for i := range rec.Events {
 		e := &rec.Events[i]
 		r.calls[call{client: e.Proc, kind: e.Kind, number: e.Int("number")}] = e
+		if e.Kind == kind.Harmless && e.Str("finding") == r.finding.Identity() {
+			r.harmless = e.Strs("files")
+		}
 		if e.Kind != kind.Command {
 			continue
 		}
@@ -66,15 +75,13 @@ func Files(rec *record.Record, at machinecopy.Moment) map[string][]byte {
 	if len(r.commands) == 0 {
 		return nil
 	}
-	if len(rec.Findings) > 0 {
-		r.finding = rec.Findings[0]
-	}
 	why, err := explain.FromRecord(rec, "")
 	if err != nil { // the run has no violation
 		why = &explain.Explanation{Shrunk: true}
 	}
+	r.why = why
 	r.add("# " + campaign.Markdown(title(r.finding)))
-	r.addResult(why)
+	r.addResult()
 	r.add("## Steps", introduction)
 	if remark := r.finding.Parts.OnCase; remark != "" {
 		r.add(onFurtherRuns + campaign.Markdown(remark) + ".")
@@ -86,13 +93,13 @@ func Files(rec *record.Record, at machinecopy.Moment) map[string][]byte {
 	files["steps.md"] = []byte("# All steps\n\n" + numbered(all) + "\n")
 	shown := chosen(all)
 	if len(shown) < len(all) {
-		r.add(fmt.Sprintf("These are %d of %d steps; bulk writes, earlier steps and failed requests are left out first. [steps.md](steps.md) has all.", len(shown), len(all)))
+		r.add(fmt.Sprintf("These are %d of %d steps; bulk writes, earlier steps, milestones and failed requests are left out first. [steps.md](steps.md) has all.", len(shown), len(all)))
 	}
 	r.add(whereItShows(shown), numbered(shown), onSteps)
 	r.addVersions()
 	r.addStarts()
 	if r.finding.Rule != "" {
-		r.addLogsAndStack(why)
+		r.addLogsAndStack()
 	}
 	r.add("## Files", "The files show this moment of the run: "+code(at.Folder())+".\n"+onFiles)
 	files[FirstPage] = []byte(strings.TrimSuffix(r.text.String(), "\n"))
@@ -151,8 +158,8 @@ func (r *report) startBefore(e *record.Event) *record.Event {
 	return nil
 }
 
-func (r *report) addResult(why *explain.Explanation) {
-	f := r.finding
+func (r *report) addResult() {
+	f, why := r.finding, r.why
 	if f.Rule == "" {
 		r.add("## Seen", campaign.Markdown(strings.TrimSpace("No check failed. The result is: "+r.Verdict+". "+r.Undecided)))
 		return
@@ -164,14 +171,24 @@ func (r *report) addResult(why *explain.Explanation) {
 		seen = strings.Replace(seen, part, "", 1)
 	}
 	r.add("> "+campaign.Markdown(seen), campaign.Markdown(why.Why), "Expected: "+campaign.Markdown(expected(f)))
+	for _, text := range why.Votes {
+		lines := strings.Split(text, "\n")
+		for i := range lines {
+			lines[i] = campaign.Markdown(lines[i])
+		}
+		r.add(strings.Join(lines, "\n- "))
+	}
+	if len(why.Snapshots) > 0 {
+		r.add("These snapshots lie behind the state. They need not be the cause. " + campaign.Markdown(strings.Join(why.Snapshots, " ")))
+	}
 	if cause := names.CauseOrLocks(f.Violation); cause != "" {
 		r.add("## Cause", campaign.Markdown(cause))
 	}
 }
 
-func (r *report) addLogsAndStack(why *explain.Explanation) {
+func (r *report) addLogsAndStack() {
 	r.add("## Logs and stack")
-	stack := strings.Join(why.Stack, "\n")
+	stack := strings.Join(r.why.Stack, "\n")
 	for _, number := range r.finding.Contradicts {
 		e := r.Event(number)
 		if e.Kind == kind.Panicked && e.Str("stack") != "" {
@@ -182,7 +199,7 @@ func (r *report) addLogsAndStack(why *explain.Explanation) {
 		}
 	}
 	var lines []string
-	for _, e := range why.LastLines {
+	for _, e := range r.why.LastLines {
 		if line := r.Event(e.Number); line != nil {
 			lines = append(lines, seconds(line.At)+" "+line.Proc+" "+shortened(line.Text))
 		}
@@ -208,10 +225,20 @@ func title(f record.Finding) string {
 		outage := map[string]string{
 			"no-exit-after-sigterm": "A server does not exit after SIGTERM", "replica-behind": "A replica does not catch up",
 			"no-failover": "The cluster does not serve its clients while a minority is out",
+			"no-progress": "The cluster does not serve its clients", "no-final-reads": "A server does not respond to a read",
+			"server-not-ready": "A server does not get ready", "quorum-without-answer": "A request gets no response while a majority works",
 		}[f.Rule]
-		return strings.TrimSuffix(cmp.Or(outage, "The cluster does not serve its clients")+": "+f.Mark, ": ")
+		return strings.TrimSuffix(cmp.Or(outage, "Failure: "+f.Rule)+": "+f.Mark, ": ")
 	}
-	return "Failure: " + cmp.Or(f.Parts.Headline, f.Mark, f.Rule)
+	if f.Parts.Headline == "" {
+		return "Failure: " + cmp.Or(f.Mark, f.Rule)
+	}
+	// A name also says which faults came in between. A title would blame them.
+	harm, _, _ := strings.Cut(" "+f.Parts.Headline, sentences.After)
+	if harm = strings.TrimSpace(harm); harm == "" || harm == sentences.NoRestart {
+		harm = strings.ReplaceAll(f.Rule, "-", " ")
+	}
+	return "Failure: " + harm
 }
 
 func isAssertion(f record.Finding) bool { return strings.HasPrefix(f.Rule, "assertion-") }

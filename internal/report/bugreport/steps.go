@@ -22,6 +22,7 @@ const (
 	groupRequest
 	groupUnanswered
 	groupNoise
+	groupMilestone
 	groupRetry    // requests that fail after the faults have ended
 	groupTooEarly // reads that fail while the servers start
 	groupBulk     // an earlier step stands for these writes
@@ -60,7 +61,7 @@ func (r *report) steps() (all []step) {
 		if shows {
 			g, text = groupAlways, text+" **This is a part of the failure.**"
 		}
-		hasBegun = hasBegun || g != groupUnanswered && e.Kind != kind.Command
+		hasBegun = hasBegun || g != groupUnanswered && e.Kind != kind.Command && g != groupMilestone
 		name := r.partOf(e, kind.Request).Str("name")
 		if g == groupUnanswered && !hasBegun && name == "get" {
 			g = groupTooEarly
@@ -94,13 +95,13 @@ func whereItShows(steps []step) string {
 }
 
 // chosen keeps the last steps of each group, and the last successes and failures of each kind of request, because a failed one
-// can take effect too. It keeps the request after the last success, which may have stopped the server. A short case loses only early failures, retries and bulk writes.
+// can take effect too. It keeps the request after the last success, which may have stopped the server. A short case loses only early failures, retries, bulk writes and milestones.
 func chosen(all []step) (kept []step) {
 	const fitOnPage, ofEachOperation = 80, 2
-	room := [...]int{groupAlways: len(all), groupFault: 35, groupDelay: 12, groupRequest: 12, groupUnanswered: 5, groupNoise: 3, groupRetry: 5, groupTooEarly: 0, groupBulk: 0}
-	telling := slices.DeleteFunc(slices.Clone(all), func(s step) bool { return s.group >= groupRetry })
+	room := [...]int{groupAlways: len(all), groupFault: 35, groupDelay: 12, groupRequest: 12, groupUnanswered: 5, groupNoise: 3, groupMilestone: 5, groupRetry: 5, groupTooEarly: 0, groupBulk: 0}
+	telling := slices.DeleteFunc(slices.Clone(all), func(s step) bool { return s.group >= groupMilestone })
 	if len(telling) <= fitOnPage {
-		for g := range groupRetry {
+		for g := range groupMilestone {
 			room[g] = fitOnPage
 		}
 	}
@@ -138,7 +139,14 @@ func numbered(steps []step) string {
 // stepOf returns "" if the event at a position is not a step.
 func (r *report) stepOf(i int) (group, string) {
 	e := &r.Events[i]
+	if slices.Contains(r.why.SnapshotSteps, e.Number) {
+		return groupAlways, fmt.Sprintf("Wait until %s %s.", e.Proc, campaign.Markdown(e.Text))
+	}
 	switch e.Kind {
+	case kind.Situation:
+		if name := e.Str("milestone"); name != "" {
+			return groupMilestone, fmt.Sprintf("See %s reach its milestone %s.", e.Proc, code(shortened(name)))
+		}
 	case kind.Command:
 		return r.start(e)
 	case kind.Setup:
@@ -236,7 +244,9 @@ func (r *report) request(e *record.Event) (group, string) {
 	case failed.Kind != "":
 		return groupUnanswered, text + fmt.Sprintf("Error at %s: %s.", seconds(failed.At), code(failed.Str("error")))
 	case r.partOf(e, kind.Abandoned).Int("failed") != 0:
-		return groupUnanswered, text + "It is refused."
+		return groupUnanswered, text + "It fails without effect."
+	case r.partOf(e, kind.Abandoned).Kind != "":
+		return groupUnanswered, text + "The client gives up, and the outcome is unknown."
 	}
 	return groupUnanswered, text + "It gets no response."
 }

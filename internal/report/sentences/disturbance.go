@@ -138,6 +138,9 @@ func Of(v *sim.Vocabulary, d sim.Disturbance) string {
 		return fmt.Sprintf("the clock of %s runs %s too fast all the time", a, value)
 	case "members":
 		_, members, _ := strings.Cut(value, " to ")
+		if strings.Contains(members, "learners") || strings.Contains(members, "joint") {
+			members += ", as far as the core supports that"
+		}
 		return "the operator asks for the membership " + members
 	case "transfer":
 		return "the operator asks the leader to hand over to " + last

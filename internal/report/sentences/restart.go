@@ -6,3 +6,6 @@ const (
 	AfterRestart   = "after a restart"
 	AfterPowerLoss = "after a power loss"
 )
+
+// After begins each end of such a name that has a fault.
+const After = " after a "

@@ -88,7 +88,7 @@ const (
 	// (some of the last ones, as sentences), whole (these and the incidental ones), late (one after the failure, or "").
 	// A second event can add the late one.
 	Order = "order"
-	// Situation: a rare situation occurs. Values: name. The text describes it.
+	// Situation: a rare situation occurs. Values: name, [milestone] (as a program has reported it). The text describes it.
 	Situation = "situation"
 	// Told: anything else. A redirect that a client has followed has the values number, server and redirect.
 	// After the fault of a failed sync, the value unsynced names its file.

@@ -4,16 +4,17 @@ package kind
 // about one operation also has client and number. For entries, term is that of the last one.
 const (
 	// Elections. Term is that of the election, and peer is the candidate.
-	TimedOut       = "timed-out" // hears from no leader
+	TimedOut       = "timed-out" // becomes a pre-candidate
 	AskedPreVotes  = "asked-pre-votes"
 	GrantedPreVote = "granted-pre-vote"
 	Stood          = "stood"
 	Voted          = "voted"
 	RefusedVote    = "refused-vote" // also a pre-vote, and also by silence
-	Led            = "led"
+	Led            = "led"          // a core adds the votes that it has got: votes (processes), vote-terms and vote-times (of their arrival)
 	SteppedDown    = "stepped-down" // term is the one that the server is in now
 	Followed       = "followed"
 	EnteredTerm    = "entered-term" // as a follower
+	CountedVote    = "counted-vote" // by the library of a real server; values: voter (its id there), term
 	HandedOver     = "handed-over"
 
 	// Logs.

@@ -25,4 +25,6 @@ const (
 	Request = "request"
 	// Reported follows the end of an operation. Values: number, whole (the client's result as JSON).
 	Reported = "reported"
+	// Harmless ends the run. Values: finding (an identity), files (it also shows if no power loss changes these).
+	Harmless = "harmless"
 )

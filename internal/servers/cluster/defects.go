@@ -15,10 +15,11 @@ import (
 func (w *world) pointToDefects(o *runs.Outcome) {
 	for i := range o.Violations {
 		v := &o.Violations[i]
-		f := defects.Finding{Violation: *v, Servers: len(w.servers()), LostPower: o.Counts.PowerLosses > 0, ByDeposed: w.isByDeposed(v)}
+		f := defects.Finding{Violation: *v, Servers: len(w.servers()), LostPower: o.Counts.PowerLosses > 0, RanInOldRead: w.ranInOldRead(v)}
 		for _, n := range w.servers() {
 			if isAbout(v, n.Proc) {
-				f.Libraries = append(f.Libraries, w.programs.possibleLibrariesOf(n.role)...)
+				w.programs.addCode(&f, n.role)
+				f.Ran = append(f.Ran, n.raft.ranIn(0, v.Step)...)
 			}
 		}
 		for _, l := range w.traces.lines {
@@ -32,11 +33,11 @@ func (w *world) pointToDefects(o *runs.Outcome) {
 	}
 }
 
-// isByDeposed returns defects.Finding.ByDeposed. The server must not have led again during the read.
-func (w *world) isByDeposed(v *checker.Violation) bool {
+// ranInOldRead returns defects.Finding.RanInOldRead. The server must not have led again during the read.
+func (w *world) ranInOldRead(v *checker.Violation) []string {
 	read, found := w.workload.WrongRead(v)
 	if !found {
-		return false
+		return nil
 	}
 	var hasLed, hasSuccessor bool
 	for _, l := range w.leaders.all {
@@ -46,18 +47,27 @@ func (w *world) isByDeposed(v *checker.Violation) bool {
 			hasSuccessor = true
 		}
 	}
-	return hasLed && hasSuccessor
+	if !hasLed || !hasSuccessor {
+		return nil
+	}
+	return w.node(read.Server).raft.ranIn(read.Began, read.Ended)
 }
 
-// possibleLibrariesOf is librariesOf. The programs of older cases do not list their libraries, so there it returns all modules.
-func (s *System) possibleLibrariesOf(r *clusterfile.Role) (all []program.RaftLibrary) {
-	if !s.unhooked {
-		return s.librariesOf(r)
+// addCode adds the libraries and modules of a kind of server. The programs of older cases do not list their libraries, so there
+// each module may be one.
+func (s *System) addCode(f *defects.Finding, r *clusterfile.Role) {
+	f.Libraries = append(f.Libraries, s.librariesOf(r)...)
+	if len(f.Libraries) == 0 && !s.unhooked {
+		return
 	}
-	if info, err := buildinfo.ReadFile(s.binaries[r][0].Path); err == nil {
-		for _, module := range info.Deps {
-			all = append(all, program.RaftLibrary{Path: module.Path, Version: module.Version})
+	info, err := buildinfo.ReadFile(s.binaries[r][0].Path)
+	if err != nil {
+		return
+	}
+	for _, module := range info.Deps {
+		f.Modules = append(f.Modules, module.Path)
+		if s.unhooked {
+			f.Libraries = append(f.Libraries, program.RaftLibrary{Path: module.Path, Version: module.Version})
 		}
 	}
-	return all
 }

@@ -66,7 +66,7 @@ func TestExplanationOfAPlainExit(t *testing.T) {
 func TestNeedsHaveThePartsOfAFaultAndNoDefaults(t *testing.T) {
 	s := systemOf(t, "exit-once", "size = { min = 1, max = 9 }", "size = { values = [1, 1] }")
 	text := play(t, s, "setting size = 1", "read-errors n1 #0 = at 300ms for 200ms power").explained(t)
-	if needs, _, _ := strings.Cut(text, "What led to it"); !strings.Contains(needs, "n1 loses power, and is back after 100ms; the disk") || strings.Contains(needs, "etting size") {
+	if needs, _, _ := strings.Cut(text, "What came before it"); !strings.Contains(needs, "n1 loses power, and is back after 100ms; the disk") || strings.Contains(needs, "etting size") {
 		t.Error(text)
 	}
 }

@@ -58,6 +58,7 @@ func (n *node) noteLoss(l disk.Loss) {
 	case disk.ByCorruption:
 		w.note(n.Proc, kind.DiskCorrupted, text, e.values...)
 	default:
+		w.noteLostFile(l)
 		w.tell(n.Proc, "%s", text)
 		if events := w.stage.Events; events != nil {
 			events.AddEffect(n.LastEnd, n.Proc, kind.DiskLoss, text, e.values...)

@@ -44,6 +44,9 @@ func stepsWithALag(t *testing.T, s *System, lines ...string) []kind.SnapshotStep
 		t.Fatal(err)
 	}
 	trial{res, rec}.ends(t, "", "")
+	if !slices.ContainsFunc(rec.Events, func(e record.Event) bool { return e.Kind == kind.CountedVote && e.Str("voter") != "0" }) {
+		t.Error("the library reports no vote")
+	}
 	return slices.DeleteFunc(slices.Clone(allSnapshotSteps), func(step kind.SnapshotStep) bool {
 		return !slices.ContainsFunc(rec.Events, func(e record.Event) bool { return e.Kind == string(step) && e.Int("index") > 0 })
 	})

@@ -17,15 +17,16 @@ import (
 // One of these ends the text of a violation that the disk model posix may have caused. The run with ext4 can
 // take another course, so a mistake that it does not show may well show on ext4 in another case.
 const (
-	needsPOSIX  = ` (this case needs the disk model posix: with ext4 it does not break this rule. Other cases may: to find out, run a campaign with model = "ext4" under [disk] in cluster.toml)`
+	needsPOSIX  = ` (this case needs the disk model posix: with ext4 it does not break this rule. Other cases may)`
 	otherOnExt4 = ` (this case needs the disk model posix for this finding: with ext4 it gives another one, %q)`
 	alsoOnExt4  = ` (this case does not need the disk model posix: with ext4 it breaks this rule, too)`
 )
 
-// These end the text of a violation that raftsim's own additions to the workload may have caused.
+// These end the text of a violation that raftsim's own additions to the workload may have caused. They name no setting:
+// one that switches the addition off would also hide each real bug that needs it.
 const (
-	needsBulk = ` (this case does not break this rule without its bulk writes. If the server limits its keys or its log on purpose, set bulk_writes = 0 under [snapshots])`
-	needsJump = ` (this case does not break this rule without its time jumps. If values or logins expire within %v on purpose, lower time_jump under [snapshots])`
+	needsBulk = ` (this case does not break this rule without its bulk writes)`
+	needsJump = ` (this case does not break this rule without its time jumps, which add up to %v)`
 )
 
 // addRemarks makes a failing run again on ext4, without bulk writes, and without time jumps, and adds the results to each violation.
@@ -126,7 +127,7 @@ func (w *world) repeater(v *sim.Vocabulary, c runs.Config) func(*workload.Divers
 		differs := w.difference
 		differs.diversion = d
 		if t := w.trial; t != nil {
-			differs.trial = &syncTrial{border: t.border, durable: t.durable, until: t.until, hasStacks: t.hasStacks}
+			differs.trial = &syncTrial{border: t.border, durable: t.durable, losable: t.losable, until: t.until, hasStacks: t.hasStacks}
 		}
 		renewLimit(c)
 		if _, err := w.changed(differs).Run(v, forFurtherRun(c)); errors.As(err, new(*sim.StoppedError)) {

@@ -89,7 +89,7 @@ func (w *world) adviseOnCas(all []checker.Violation) {
 		switch {
 		case !workload.IsWrongCas(v):
 		case byVersion && deletes:
-			all[i].Detail += ". A key must never have one version twice, and version 0 must mean that it has no value. If a delete breaks that, leave the request delete out"
+			all[i].Detail += ". A key must never have one version twice, and version 0 must mean that it has no value, also after a delete"
 		case !byVersion && c.Create == nil:
 			all[i].Detail += ". A cas that expects no value sends an empty ${old}. If the server needs another request for that, add it to [[client]] as create"
 		}

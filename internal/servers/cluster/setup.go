@@ -48,9 +48,6 @@ func advice(r *record.Record, file string) []string {
 	case value != "" && !slices.ContainsFunc(r.Accounts, func(a checker.Account) bool { return writes(a, value) }):
 		all = append(all, fmt.Sprintf("A read returned %.100q, which no client wrote. If the value is a field of that response, name the field with json. "+
 			"If the response means that the key has no value, list it under missing. If it is an error, list it under error.", value))
-	case apart != "": // servers that are apart keep no promise
-	case r.Findings[0].Rule == "not-linearizable" && r.Findings[0].Harm.OldRead:
-		all = append(all, `A read returned an old value. If the servers do not promise linearizable reads, write reads = "stale" or "monotonic" under [workload].`)
 	}
 	return nonEmpty(all...)
 }

@@ -20,6 +20,7 @@ import (
 type syncTrial struct {
 	border
 	durable   []string   // the names of the calls that survive each power loss
+	losable   []string   // unless it is nil, the calls with other paths survive
 	until     sim.Time   // the run ends then
 	hasStacks bool       // it reads the stack of each call
 	killAt    crashPoint // after that kill, power losses take nothing
@@ -73,7 +74,8 @@ func (n *node) losePower() {
 	number := len(t.losses) + 1
 	lost := n.files.LosePower(n.EndProcess, func(c *files.Call) bool {
 		isBeyond := t.isKilled || t.loss > 0 && (number > t.loss || number == t.loss && c.Number <= t.upTo)
-		return isBeyond || t.durable != nil && slices.Contains(t.durable, names.MissingSync(t.diskCall(c)))
+		isKept := t.losable != nil && !slices.Contains(t.losable, c.Path)
+		return isBeyond || isKept || t.durable != nil && slices.Contains(t.durable, names.MissingSync(t.diskCall(c)))
 	})
 	t.losses = append(t.losses, powerLoss{at: n.world.stage.Kernel.Now(), server: n.Proc, lost: lost})
 	if number == t.loss {

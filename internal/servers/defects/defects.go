@@ -20,8 +20,10 @@ type Finding struct {
 	Logged    []string // the first words of the servers' log lines before the violation
 	Servers   int
 	LostPower bool
-	// ByDeposed means that the wrong response is that of a read, from a leader that had a successor when the read began.
-	ByDeposed bool
+	Modules   []string // of the programs that the violation is about
+	Ran       []string // the functions that their libraries have reported before the violation
+	// RanInOldRead has those that a leader ran during a wrong read, if it had a successor when the read began.
+	RanInOldRead []string
 }
 
 // Hint returns a sentence about the first defect that fits, or "".
@@ -32,8 +34,7 @@ func (f *Finding) Hint() string {
 				continue
 			}
 			for _, d := range l.defects {
-				isCalled := !d.verifies || used.Verifies
-				if isCalled && d.canBeIn(build.ReleaseOf(used.Version)) && d.fits(f) {
+				if d.canBeIn(build.ReleaseOf(used.Version)) && d.fits(f) {
 					return fmt.Sprintf("the cause may be your code, or the known defect %q of %s: see %s in raftsim's source",
 						d.title, l.name, l.pages+d.page)
 				}
@@ -51,15 +52,17 @@ type library struct {
 }
 
 // defect is a listed defect with one of its symptoms. An empty field demands nothing.
+// The run must show that its code ran: by the library's own words in text or logged, or by a call of a function.
 type defect struct {
-	title, page  string
-	since, fixed string // releases
-	rules        []string
-	text         string   // a part of the violation's mark or detail
-	logged       []string // parts of Finding.Logged
-	alone        bool     // the cluster has one server
-	lostPower    bool
-	verifies     bool // VerifyLeader lets a deposed leader respond to a read
+	title, page       string
+	since, fixed      string // releases
+	rules             []string
+	text              string   // a part of the violation's mark or detail
+	logged            []string // parts of Finding.Logged
+	alone             bool     // the cluster has one server
+	lostPower         bool
+	module            string // a part of the path of the module whose words text has, if the library does not need that module
+	ran, ranInOldRead string // see Finding
 }
 
 // canBeIn takes nil for an unknown release, which only a defect without limits fits.
@@ -68,12 +71,15 @@ func (d *defect) canBeIn(r build.Release) bool {
 }
 
 func (d *defect) fits(f *Finding) bool {
-	isMissing := func(part string) bool {
-		return !slices.ContainsFunc(f.Logged, func(line string) bool { return strings.Contains(line, part) })
-	}
 	hasSymptom := slices.Contains(d.rules, f.Signature()) && strings.Contains(strings.Join(append(names.Symptoms(f.Violation, names.Commit57fe1b96), f.Detail), "\n"), d.text)
+	lacks := func(all []string, part string) bool {
+		return part != "" && !slices.ContainsFunc(all, func(text string) bool { return strings.Contains(text, part) })
+	}
+	isMissing := func(part string) bool { return lacks(f.Logged, part) }
 	switch {
-	case d.alone && f.Servers != 1, d.lostPower && !f.LostPower, d.verifies && !f.ByDeposed:
+	case d.alone && f.Servers != 1, d.lostPower && !f.LostPower:
+		return false
+	case lacks(f.Modules, d.module), lacks(f.Ran, d.ran), lacks(f.RanInOldRead, d.ranInOldRead):
 		return false
 	}
 	return hasSymptom && !slices.ContainsFunc(d.logged, isMissing)

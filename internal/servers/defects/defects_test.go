@@ -13,12 +13,13 @@ import (
 
 func TestHint(t *testing.T) {
 	const hashicorp, etcd, dragonboat = "github.com/hashicorp/raft", "github.com/coreos/etcd/raft", "github.com/lni/dragonboat/v3"
-	leaders := Finding{Violation: checker.Violation{Property: checker.ElectionSafety, Rule: "two-leaders-in-term"}}
+	ran := []string{"Raft.setCurrentTerm with a lower term", "newRaft"}
+	leaders := Finding{Violation: checker.Violation{Property: checker.ElectionSafety, Rule: "two-leaders-in-term"}, Ran: ran}
 	ends := func(text string, logged ...string) Finding {
 		return Finding{Violation: checker.Violation{Property: checker.Crash, Rule: "program-ended", Mark: text}, Logged: logged, LostPower: true}
 	}
 	loses := func(servers int) Finding {
-		return Finding{Violation: checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable"}, Servers: servers, LostPower: true}
+		return Finding{Violation: checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable"}, Servers: servers, LostPower: true, Ran: ran}
 	}
 	for _, c := range []struct {
 		Finding
@@ -97,14 +98,30 @@ func listOf(t *testing.T, l library) map[string]defect {
 	return all
 }
 
-func TestAnOldReadPointsToVerifyLeaderOnlyAtADeposedLeader(t *testing.T) {
-	for _, c := range []struct{ byDeposed, verifies, want bool }{{true, true, true}, {true, false, false}, {false, true, false}} {
-		f := Finding{
-			Violation: checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable"}, ByDeposed: c.byDeposed,
-			Libraries: []program.RaftLibrary{{Path: "github.com/hashicorp/raft", Version: "v1.7.2", Verifies: c.verifies}},
-		}
-		if got := f.Hint(); strings.Contains(got, "VerifyLeader") != c.want {
+func TestADefectNeedsCodeThatRan(t *testing.T) {
+	wrongRead := checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable"}
+	badFile := checker.Violation{Property: checker.Crash, Rule: "program-ended", Mark: "invalid database"}
+	verify := []string{"Raft.VerifyLeader"}
+	for _, c := range []struct {
+		Finding
+		hints bool
+	}{
+		{Finding{Violation: wrongRead, RanInOldRead: verify}, true},
+		{Finding{Violation: wrongRead, Ran: verify}, false},
+		{Finding{Violation: checker.Violation{Property: checker.ElectionSafety, Rule: "two-leaders-in-term"}}, false},
+		{Finding{Violation: badFile, Modules: []string{"go.etcd.io/bbolt"}}, true},
+		{Finding{Violation: badFile}, false},
+	} {
+		c.Libraries = []program.RaftLibrary{{Path: "github.com/hashicorp/raft", Version: "v1.7.2"}}
+		if got := c.Hint(); (got != "") != c.hints {
 			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+	for _, l := range libraries {
+		for _, d := range l.defects {
+			if d.text+d.ran+d.ranInOldRead == "" && d.logged == nil {
+				t.Errorf("nothing shows that the code of %q has run", d.title)
+			}
 		}
 	}
 }

@@ -25,10 +25,10 @@ var (
 
 var ofHashicorp = []defect{{
 	title: "A server saves a lower term after a higher one", page: "findings/term-goes-back.md",
-	rules: twoLeaders,
+	rules: twoLeaders, ran: "Raft.setCurrentTerm with a lower term",
 }, {
 	title: "VerifyLeader counts old answers", page: "bugs.toml",
-	rules: wrongResponse, verifies: true,
+	rules: wrongResponse, ranInOldRead: "Raft.VerifyLeader",
 }, {
 	title: "The file snapshot store does not sync the folder of a snapshot", page: "findings/snapshot-folder.md",
 	rules: crash, text: "failed to load any existing snapshots", lostPower: true, logged: []string{"failed to open state file"},
@@ -37,10 +37,10 @@ var ofHashicorp = []defect{{
 	rules: crash, text: "log not found, in Raft.processLogs", logged: refusesEntries,
 }, {
 	title: "bbolt cannot open a file whose first write has failed", page: "findings/first-write-of-bbolt.md",
-	rules: crash, text: "invalid database",
+	rules: crash, text: "invalid database", module: "bolt",
 }, {
 	title: "bbolt cannot open a file whose first write has failed", page: "findings/first-write-of-bbolt.md",
-	rules: crash, text: "file size too small",
+	rules: crash, text: "file size too small", module: "bolt",
 }, {
 	title: "NewRaft panics if it cannot read the metadata of a snapshot", page: "findings/unreadable-snapshot.md",
 	rules: crash, text: "log not found, in raft.NewRaft", logged: []string{"failed to read metadata"},
@@ -92,11 +92,11 @@ var ofDragonboat = []defect{{
 
 var ofEtcd = []defect{{
 	title: "A server with an empty log forgets its vote", page: "#a-server-with-an-empty-log-forgets-its-vote",
-	rules: twoLeaders, since: "v3.2.0", fixed: "v3.4.0",
+	rules: twoLeaders, ran: "newRaft", since: "v3.2.0", fixed: "v3.4.0",
 }, {
 	title: "A single voter loses an answered write", page: "#a-single-voter-loses-an-answered-write",
-	rules: wrongResponse, alone: true, lostPower: true, since: "v3.2.0", fixed: "v3.6.0",
+	rules: wrongResponse, ran: "newRaft", alone: true, lostPower: true, since: "v3.2.0", fixed: "v3.6.0",
 }, {
 	title: "A single voter that restarts answers old reads", page: "#a-single-voter-that-restarts-answers-old-reads",
-	rules: wrongResponse, alone: true, lostPower: true, since: "v3.6.0",
+	rules: wrongResponse, ran: "newRaft", alone: true, lostPower: true, since: "v3.6.0",
 }}

@@ -37,7 +37,8 @@ func (ch *assertionCheck) takeMessage(who sim.ProcID, m *message) bool {
 	case m.Is == "agree" && len(m.Args) == 2:
 		ch.agree(who, m.Name, m.Args[0], m.Args[1])
 	case m.Is == "milestone":
-		ch.milestone(who, m.Name)
+		ch.milestone(who, m.Name, "milestone", m.Name, "mark", -1)
+		ch.countUnlisted(m.Name)
 	default:
 		return false
 	}
@@ -87,7 +88,7 @@ func (ch *assertionCheck) noteAssertion(name string, met bool) {
 	}
 }
 
-// assertionCounters returns a counter for each assertion, which is 1 if the run has met it.
+// assertionCounters returns a counter for each assertion, which is 1 if the run has met it, and those of countUnlisted.
 func (ch *assertionCheck) assertionCounters() (all []world.OwnCount) {
 	for _, name := range ch.config.Assertions {
 		ch.noteAssertion(name, false)
@@ -99,20 +100,43 @@ func (ch *assertionCheck) assertionCounters() (all []world.OwnCount) {
 		}
 		all = append(all, c)
 	}
+	for _, name := range slices.Sorted(maps.Keys(ch.counts.unlisted)) {
+		all = append(all, world.OwnCount{Group: kind.GroupUnlisted, Name: name, Count: ch.counts.unlisted[name], Doc: "times that a program reported it"})
+	}
 	return all
 }
 
-func (ch *assertionCheck) milestone(who sim.ProcID, name string) {
+func (ch *assertionCheck) milestone(who sim.ProcID, name string, values ...any) {
 	ch.counts.milestones++
 	if ch.config.Reached != nil {
 		ch.config.Reached(who, name)
 	}
-	if at := slices.Index(ch.plan.milestones, name); at >= 0 {
+	if at := ch.listedAt(name); at >= 0 {
 		ch.counts.named[at]++
 	}
 	if ch.listens() {
-		ch.note(who, kind.Situation, fmt.Sprintf("reaches the milestone %.200q", name), "name", slug(name))
+		ch.note(who, kind.Situation, fmt.Sprintf("reaches the milestone %.200q", name), append(values, "name", slug(name))...)
 	}
+}
+
+// listedAt returns the position of the listed milestone that has the counter of a name, or -1.
+func (ch *assertionCheck) listedAt(name string) int {
+	return slices.IndexFunc(ch.plan.milestones, func(listed string) bool { return listed == name || slug(listed) == slug(name) })
+}
+
+// countUnlisted gives a milestone a counter of its own, unless the plan has one.
+func (ch *assertionCheck) countUnlisted(name string) {
+	if ch.listedAt(name) >= 0 {
+		return
+	}
+	if ch.counts.unlisted == nil {
+		ch.counts.unlisted = map[string]uint64{}
+	}
+	name = kind.MilestonePrefix + sim.Printable(logs.Shortened(name))
+	if ch.counts.unlisted[name] == 0 && len(ch.counts.unlisted) >= mostAssertions {
+		name = kind.FurtherMilestones
+	}
+	ch.counts.unlisted[name]++
 }
 
 func counterName(milestone string) string {

@@ -45,6 +45,7 @@ type harm struct {
 	wasDurable bool // see runState.wasDurable; this only changes the mark
 
 	unlisted bool // a scan has no row for the key
+	cameBack bool // the read has a value that a delete had removed; see names.RenameByDelete
 }
 
 // when returns the end of a mark.
@@ -116,7 +117,7 @@ func (h harm) among(all []harm) harm {
 	mayLackSync := slices.ContainsFunc(all, func(o harm) bool { return o.kind == lostWrite && o.restart == afterPowerLoss && !o.wasDurable })
 	all = slices.Clone(all)
 	for i := range all {
-		all[i].failedSync, all[i].wasDurable = false, false
+		all[i].failedSync, all[i].wasDurable, all[i].cameBack = false, false, false
 	}
 	isProved := func(lost harm) bool {
 		atLast := harm{kind: missedAtLast, verb: h.verb, restart: lost.restart, wiped: lost.wiped, unlisted: h.unlisted}

@@ -239,7 +239,7 @@ func (ch *transactionCheck) anomalyViolation(a *txn.Anomaly, mark string, keepsS
 	}
 	var advice string
 	if keepsSnapshots {
-		advice = `If the server promises only snapshot isolation, set isolation = "strict-snapshot" under [workload]`
+		advice = "The run keeps only the weaker level " + txn.StrictSnapshot.String()
 	}
 	sentences := slices.Insert(a.Explain(func(id int) string { return ch.history[id].name() }), 0,
 		fmt.Sprintf("The level %s forbids this: %s.", ch.plan.isolation, mark))
@@ -302,7 +302,7 @@ func (ch *transactionCheck) wrongListings() []checker.Violation {
 			text := fmt.Sprintf("%s lists %.60q, which no client wrote", o.name(), cmp.Or(o.foreign[0].Key, o.foreign[0].Value))
 			foreign = contradiction(WrongListing, text, []*operation{o})
 			foreign.Mark = "scan has a row that no client wrote"
-			foreign.Detail += withAdvice("If the server has keys of its own, let scan ask only for those of the clients")
+			foreign.Detail += withAdvice("The checker expects only the keys of the clients in a scan")
 		}
 	}
 	return distinct([]checker.Violation{repeated, foreign})

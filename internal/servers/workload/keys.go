@@ -100,14 +100,17 @@ func (ch *keyCheck) judgeKeys(found *recorded.Judgement, j *verdict) (harms []ha
 	if len(now.wrongKeys) > 0 && slices.ContainsFunc(ch.history, isFailedDelete) {
 		ch.nameHarms(found, &older, true)
 	}
-	j.Violations = append(j.Violations, names.Inherit(now.Violations, older.Violations, names.CommitA7cda2a8)...)
+	for _, v := range names.Inherit(now.Violations, older.Violations, names.CommitA7cda2a8) {
+		names.RenameByDelete(&v)
+		j.Violations = append(j.Violations, v)
+	}
 	j.wrongKeys = append(j.wrongKeys, now.wrongKeys...)
 	return harms, undecided
 }
 
 // nameHarms is judgeKeys with the names of today, or with those of names.CommitA7cda2a8.
 func (ch *keyCheck) nameHarms(found *recorded.Judgement, j *verdict, hasOlderNames bool) (harms []harm, undecided []string) {
-	var wrong [][]wrongAnswer // by key
+	var wrong []*keyHistory
 	for _, key := range ch.keyNames() {
 		refused := slices.ContainsFunc(found.Refused, func(r recorded.Refusal) bool { return r.Key == key })
 		refused = refused || ch.plan.model == setModel && found.Refused == nil
@@ -131,7 +134,7 @@ func (ch *keyCheck) nameHarms(found *recorded.Judgement, j *verdict, hasOlderNam
 			undecided = append(undecided, key)
 		}
 		slices.SortStableFunc(k.wrong, func(a, b wrongAnswer) int { return byAnswer(ch.history[a.at], ch.history[b.at]) })
-		wrong = append(wrong, k.wrong)
+		wrong = append(wrong, k)
 		if len(k.wrong) > 0 {
 			j.wrongKeys = append(j.wrongKeys, key)
 		}
@@ -139,11 +142,13 @@ func (ch *keyCheck) nameHarms(found *recorded.Judgement, j *verdict, hasOlderNam
 			harms = append(harms, a.harm)
 		}
 	}
-	for _, answers := range wrong {
+	for _, k := range wrong {
 		named := map[string]bool{}
-		for _, a := range answers {
-			v := a.harm.among(harms).named(a.violation)
-			if all := strings.Join(names.Symptoms(v, names.Commit7ad81bb7), "\n"); !named[all] { // an old seed file can expect each previous name
+		for _, a := range k.wrong {
+			h := a.harm.among(harms)
+			v := h.named(a.violation)
+			v.Parts.Headline = k.headlineOf(a, h, v)
+			if all := v.Parts.Headline + strings.Join(names.Symptoms(v, names.Commit7ad81bb7), "\n"); !named[all] { // an old seed file can expect each previous name
 				j.Violations, named[all] = append(j.Violations, v), true
 			}
 		}

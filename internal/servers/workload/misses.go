@@ -6,6 +6,9 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+
+	"raftsim/checker"
+	"raftsim/internal/check/names"
 )
 
 // readsOfALoss is the number of reads in a row that are too many to be old by chance. Half of them are enough in
@@ -15,6 +18,32 @@ const readsOfALoss = 6
 // missOf names an answer that is only wrong because reads must not be old. It can be that of a cas which
 // contradicts an earlier read.
 func (k *keyHistory) missOf(o *operation) harm {
+	h := k.kindOfMiss(o)
+	h.cameBack = k.showsDeleted(o)
+	return h
+}
+
+// showsDeleted reports whether a read has a value from before a delete, and no later change has a response.
+func (k *keyHistory) showsDeleted(read *operation) bool {
+	last := k.lastChange(read)
+	if !read.isRead() || last == nil || last.verb.does != deletes || k.writers[read.seen] == nil {
+		return false
+	}
+	isAcknowledged := !slices.ContainsFunc(k.run.history, func(o *operation) bool { return o.call == last.call && o.outcome != answered })
+	return isAcknowledged && k.certainAt[read.seen] < last.call
+}
+
+// headlineOf returns the headline of a wrong answer that has got the name of a harm. A server that only lags has not brought a
+// key back, and has shown no later write.
+func (k *keyHistory) headlineOf(a wrongAnswer, named harm, v checker.Violation) string {
+	read := k.run.history[a.at]
+	if a.harm.cameBack && (named.kind != oldValue || k.run.hasPassed(k.lastChange(read), read)) {
+		return names.DeletedKey
+	}
+	return v.Parts.Headline
+}
+
+func (k *keyHistory) kindOfMiss(o *operation) harm {
 	w, write := k.run, k.lastChange(o)
 	h := w.harmOfRead(missedWrite, o)
 	if !o.isRead() || write == nil {

@@ -20,7 +20,7 @@ func TestAWrongPathIsNamed(t *testing.T) {
 		})
 		wantViolation(t, o, "LIN/not-linearizable", "")
 		detail := o.Violations[0].Detail
-		if always := firstWrong == 1; strings.Contains(detail, note) != always || always && strings.Contains(detail, "set reads") {
+		if always := firstWrong == 1; strings.Contains(detail, note) != always || always && strings.Contains(detail, "weaker guarantee") {
 			t.Error(detail)
 		}
 	}

@@ -57,15 +57,15 @@ func TestSkippingIsAWeakerPromise(t *testing.T) {
 	}
 }
 
-func TestAViolationNamesThePromiseThatDoesNotFit(t *testing.T) {
+func TestAViolationNamesNoKeyThatWouldHideIt(t *testing.T) {
 	b := newBench(t, watchSettings(EveryChange))
 	b.addHistory("put k0 a 1 2 p1")
 	ch, s := checkOf[*watchCheck](b.checks), &stream{Stream: watches.Stream{From: 5}, by: b.history[0]}
 	ch.addEvent(s, watches.Event{Key: "k0", Value: "a", Position: 1})
-	for harm, want := range map[watches.Harm]string{watches.Repeated: "watch_repeats", watches.Unwanted: "watch_repeats"} {
-		v := ch.wrongEvent(watches.Problem{Harm: harm, Operation: watches.None, Witness: watches.None}, []*stream{s}, nil)
-		if !strings.Contains(v.Detail, want) {
-			t.Errorf("got %q, want %q", v.Detail, want)
+	for _, harm := range []watches.Harm{watches.Repeated, watches.Unwanted} {
+		v := ch.wrongEvent(watches.Problem{Harm: harm, MayBeReplaced: true, Operation: watches.None, Witness: watches.None}, []*stream{s}, nil)
+		if strings.Contains(v.Detail, "[workload]") {
+			t.Error(v.Detail)
 		}
 	}
 }

@@ -69,8 +69,7 @@ func (ch *keyCheck) adviseOnRefusals(violations []checker.Violation) {
 	mark := harm{kind: wrongRefusal, verb: "cas"}.mark()
 	for i, v := range violations {
 		if v.Mark == mark && !ch.plan.isolation.RealTime() {
-			violations[i].Detail += withAdvice("A cas must be linearizable at each level. If it may compare an old state, " +
-				"list its refusal under no_effect, or return simclient.NoEffect")
+			violations[i].Detail += ". A cas must be linearizable at each level, also if it is refused"
 		}
 	}
 }
@@ -89,7 +88,7 @@ func (ch *transactionCheck) adviseOnLevel(violations []checker.Violation) {
 	}
 	for i := range violations {
 		violations[i].Detail += withAdvice(fmt.Sprintf("The level %s alone %s this. But at each level, the writes of a key "+
-			"must be linearizable, and get must follow the key reads", ch.plan.isolation, allows))
+			"must be linearizable", ch.plan.isolation, allows))
 	}
 }
 

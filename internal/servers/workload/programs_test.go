@@ -165,8 +165,8 @@ func TestProgramsThatBreakTheirPromise(t *testing.T) {
 		{"unsynced", "monotonic", "DUR/write-lost", ""},
 		{"skips", "stale", "SMS/servers-disagree", ""},
 		{"invents", "stale", "SESS/stale-read-of-no-state", ""},
-		{"stale", "monotonic", "SESS/read-went-back", `"stale" under [workload]`},
-		{"monotonic", "linearizable", "LIN/not-linearizable", `"monotonic" or "stale" under [workload]`},
+		{"stale", "monotonic", "SESS/read-went-back", "stale reads"},
+		{"monotonic", "linearizable", "LIN/not-linearizable", "monotonic reads"},
 	} {
 		run, isShown := replicasWith(t, c.variant, c.reads), false
 		for seed := uint64(1); seed <= 100 && !isShown; seed++ {
@@ -175,7 +175,7 @@ func TestProgramsThatBreakTheirPromise(t *testing.T) {
 					continue
 				}
 				// A response that lost data can explain gets no advice, see TestNoWeakerReadsForWhatMayBeALoss.
-				_, advice, _ := strings.Cut(v.Detail, "set reads = ")
+				_, advice, _ := strings.Cut(v.Detail, "weaker guarantee of ")
 				if advice != c.advice && advice != "" {
 					t.Errorf("%+v: %v", c, v)
 				}

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/recorded"
+	"raftsim/internal/check/names"
 )
 
 // The promises about reads. With each one, the other operations are linearizable, and a read returns a state that
@@ -101,7 +102,12 @@ func (ch *keyCheck) misses(read *operation, steps uint64) (v checker.Violation, 
 	showsLoss := func(a wrongAnswer) bool { return a.harm.kind != lostWrite && a.harm.restart != noRestart }
 	if r := k.missedBy(read); r != nil && !slices.ContainsFunc(k.wrong, showsLoss) {
 		v = unmarked(checker.Durability, writeLost, fmt.Sprintf("all servers have a state of %s that lacks a write", read.Key), k.evidence(r))
-		return k.lossBefore(read).named(v), true
+		v = k.lossBefore(read).named(v)
+		if k.showsDeleted(read) {
+			v.Parts.Headline = names.DeletedKey
+			names.RenameByDelete(&v)
+		}
+		return v, true
 	}
 	return v, !k.undecided
 }
@@ -127,7 +133,8 @@ func (ch *keyCheck) isBeforeRestarts(v checker.Violation) bool {
 	})
 }
 
-// advise adds the weaker promises that the run keeps to the violations of the model. A wrong clock lets a correct lease
+// advise names the weaker promise that the run keeps, but not its setting, which would switch this check off.
+// A wrong clock lets a correct lease
 // give old reads, and a weaker promise would then hide the real bugs of that lease.
 func (ch *keyCheck) advise(violations []checker.Violation) {
 	if hasWrongClock := ch.config.HasWrongClock; hasWrongClock != nil && hasWrongClock() {
@@ -144,21 +151,21 @@ func (ch *keyCheck) advise(violations []checker.Violation) {
 	if !isOnlyOld || ch.seemsLost() {
 		return
 	}
-	kept := fmt.Sprintf("%q", stale)
+	kept := stale
 	mayGoBack := func(key string) bool {
 		back, decided := ch.keyHistory(key, adviceSteps).readsBack()
 		return len(back) > 0 || !decided
 	}
 	if !ch.plan.weak() && !slices.ContainsFunc(ch.keyNames(), mayGoBack) {
-		kept = fmt.Sprintf("%q or %s", monotonic, kept)
+		kept = monotonic
 	}
 	for i := range violations {
 		if ch.isAboutPart(violations[i]) {
-			violations[i].Detail += withAdvice("If transactions may read an old state, set isolation to a level that is not strict")
+			violations[i].Detail += ". Old reads of transactions would explain each response"
 			continue
 		}
 		violations[i].Harm.OldRead = true
-		violations[i].Detail += ". If the server promises no more, set reads = " + kept + " under [workload]"
+		violations[i].Detail += ". The run keeps only the weaker guarantee of " + kept + " reads"
 	}
 }
 

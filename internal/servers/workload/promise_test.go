@@ -147,7 +147,7 @@ func TestWeakJudgesAgreeWithTheirTwin(t *testing.T) {
 				r.Fatalf("the twin accepts stale reads: %v, monotonic ones: %v; the judge says %+v", old, forward, j)
 			}
 			for _, v := range j.Violations {
-				if seen[v.Rule]++; back != strings.Contains(v.Detail, `set reads = "stale"`) {
+				if seen[v.Rule]++; back != strings.Contains(v.Detail, "weaker guarantee of stale") {
 					r.Fatalf("wrong advice: %v", v)
 				}
 			}
@@ -226,7 +226,7 @@ func play(w *Workload, script string) {
 // The identities are those that earlier versions have printed.
 func TestWrongAnswersOfWeakReads(t *testing.T) {
 	const invented, back = "SESS/stale-read-of-no-state: get saw a value that no client wrote", "SESS/read-went-back"
-	const both, onlyStale = `"monotonic" or "stale"`, `"stale"`
+	const both, onlyStale = "monotonic", "stale"
 	for _, c := range []struct{ reads, script, identity, evidence, advice string }{
 		{stale, "c1 put k0 ok; c1 put k0 ok; c1 get k0 c1-2; c1 get k0 c1-1; c1 get k0 nothing", "", "", ""},
 		{stale, "c1 get k0 x", invented, "c1#1", ""},
@@ -264,8 +264,8 @@ func TestWrongAnswersOfWeakReads(t *testing.T) {
 		var identity, advice string
 		var evidence []string
 		for _, v := range w.judge().Violations {
-			if _, after, found := strings.Cut(v.Detail, "set reads = "); found {
-				advice = strings.TrimSuffix(after, " under [workload]")
+			if _, after, found := strings.Cut(v.Detail, "weaker guarantee of "); found {
+				advice = strings.TrimSuffix(after, " reads")
 			}
 			if identity != "" {
 				continue
@@ -370,16 +370,16 @@ func TestNoWeakerReadsForWhatMayBeALoss(t *testing.T) {
 		w := scripted(t, Settings{Model: "kv"}, 3)
 		w.config.Struck = func() uint64 { return 1 }
 		play(w, script)
-		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, "set reads = ") != advises {
+		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, "weaker guarantee of ") != advises {
 			t.Errorf("%s: %s", script, detail)
 		}
 		w.config.HasWrongClock = func() bool { return true }
-		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, "set reads = ") {
+		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, "weaker guarantee of ") {
 			t.Errorf("%s, with a wrong clock: %s", script, detail)
 		}
 		w.config.HasWrongClock = nil
 		w.ends = []serverEnd{{restart: afterRestart}}
-		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, "set reads = ") {
+		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, "weaker guarantee of ") {
 			t.Errorf("%s, after a restart: %s", script, detail)
 		}
 	}

@@ -52,11 +52,11 @@ func TestServersThatKeepOnlyAWeakerPromise(t *testing.T) {
 	for _, model := range []string{"kv", "register", "log", "set"} {
 		for _, c := range []struct{ kept, demanded, signature, advice string }{
 			{stale, stale, "", ""},
-			{stale, monotonic, "SESS/read-went-back", `set reads = "stale" under [workload]`},
-			{stale, linearizable, "LIN/not-linearizable", `set reads = "stale" under [workload]`},
+			{stale, monotonic, "SESS/read-went-back", "weaker guarantee of stale reads"},
+			{stale, linearizable, "LIN/not-linearizable", "weaker guarantee of stale reads"},
 			{monotonic, stale, "", ""},
 			{monotonic, monotonic, "", ""},
-			{monotonic, linearizable, "LIN/not-linearizable", `set reads = "monotonic" or "stale" under [workload]`},
+			{monotonic, linearizable, "LIN/not-linearizable", "weaker guarantee of monotonic reads"},
 		} {
 			t.Run(model+" "+c.kept+" as "+c.demanded, func(t *testing.T) {
 				b := newBench(t, Settings{Model: model, Reads: c.demanded})
@@ -244,7 +244,7 @@ func TestLossGetsNoAdvice(t *testing.T) {
 			}
 			return s.serve(o)
 		})
-		if len(o.Violations) == 0 || strings.Contains(o.Violations[0].Detail, "set reads") {
+		if len(o.Violations) == 0 || strings.Contains(o.Violations[0].Detail, "weaker guarantee") {
 			t.Errorf("%s: %v", promise, o.Violations)
 		}
 	}

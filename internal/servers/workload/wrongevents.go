@@ -200,17 +200,14 @@ func (ch *watchCheck) wrongEvent(p watches.Problem, streams []*stream, sources [
 		watches.Misplaced: "got an event with a wrong position", watches.MissedWrite: "missed a write", watches.MissedDelete: "missed a delete",
 		watches.Overtaken: "got a progress notification too early",
 	}[p.Harm]
-	const mayRepeat = "If the server may send an event again, or begin with an older one, set watch_repeats = true under [workload]"
 	switch {
 	case p.Harm == watches.MissedWrite && p.High == s.From:
 		v.Detail += withAdvice("If the server starts after the position of the request, send ${after} in place of ${from}")
 	case p.Harm == watches.Unwanted && e.Position == s.From-1:
-		v.Detail += withAdvice("If the server starts at the position of the request, send ${from} in place of ${after}. " + mayRepeat)
-	case p.Harm == watches.Unwanted && e.Position < s.From, p.Harm == watches.Repeated:
-		v.Detail += withAdvice(mayRepeat)
+		v.Detail += withAdvice("If the server starts at the position of the request, send ${from} in place of ${after}")
 	}
 	if p.MayBeReplaced {
-		v.Detail += withAdvice(`If the server promises only the newest change of each key, set watches = "` + NewestChange + `" under [workload]`)
+		v.Detail += ". A later change may have replaced that one"
 	}
 	return v
 }

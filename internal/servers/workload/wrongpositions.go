@@ -159,9 +159,9 @@ func (ch *positionCheck) adviceOn(c conflict) string {
 	case c.wrong.by.isRead() && c.wrong.Write != 0, c.earlier.by.isRead() && c.earlier.Write != 0:
 		return "If the read names the position of the store, and not that of its value, report it as current_position"
 	case c.wrong.by.Key != c.earlier.by.Key && ch.plan.positions == ofStore:
-		return `If each key counts for itself, set positions = "key" under [workload]`
+		return "These are positions of different keys, and the checker expects one counter for the whole store"
 	case ch.plan.positions != ofStore && slices.ContainsFunc(ch.claims.deletes[first.Key], isBetween):
-		return `If a key counts anew after a delete, set positions = "key-until-delete" under [workload]`
+		return "A delete may lie between them, and the checker expects a key to count on after a delete"
 	}
 	return ""
 }

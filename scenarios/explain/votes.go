@@ -1,0 +1,101 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
+	"raftsim/scenarios/record"
+	"raftsim/sim"
+)
+
+// votes returns a text for each winner that a violation of election safety is about. Its further lines are items.
+func (h *history) votes() (texts []string) {
+	if h.finding.Property != checker.ElectionSafety {
+		return nil
+	}
+	for i := range h.before {
+		won := &h.before[i]
+		isNamed := slices.Contains(h.against, won.Number) || sameStep(won, h.shows)
+		if won.Kind != kind.Led || !isNamed {
+			continue
+		}
+		text := fmt.Sprintf("%s won term %d at %s.", won.Proc, won.Int("term"), seconds(won.At))
+		if h.System == realServers {
+			texts = append(texts, text+h.votesOfServer(i))
+		} else if won.Value("votes") != nil { // older records lack them
+			texts = append(texts, text+h.votesOfCore(i))
+		}
+	}
+	return texts
+}
+
+// votesOfCore names the votes that have arrived. The core does not say which of them it has counted.
+func (h *history) votesOfCore(at int) (text string) {
+	won := &h.before[at]
+	state := h.lastOf(won.Proc, h.Events[h.endOfStep(at)].Number+1, func(e *record.Event) bool { return e.Kind == kind.State })
+	if state != nil && len(state.Strs("voters")) > 0 {
+		text = " The voters that it knew: " + sim.Printable(strings.Join(state.Strs("voters"), ", ")) + "."
+	}
+	if state != nil && len(state.Strs("outgoing")) > 0 {
+		text += " The outgoing ones: " + sim.Printable(strings.Join(state.Strs("outgoing"), ", ")) + "."
+	}
+	voters, terms, times := won.Strs("votes"), won.Ints("vote-terms"), won.Ints("vote-times")
+	if len(voters) == 0 {
+		return text + " It had got no vote from another server in this election."
+	}
+	text += " In this election it had got:"
+	for i := range min(len(voters), len(terms), len(times)) {
+		text += fmt.Sprintf("\nat %s, a vote from %s for term %d", seconds(sim.Time(times[i])), sim.Printable(voters[i]), terms[i])
+	}
+	return text
+}
+
+// votesOfServer names the votes that a Raft library has reported, or else the last log lines about votes.
+func (h *history) votesOfServer(at int) (text string) {
+	won := &h.before[at]
+	var counted, logged []string
+	for _, e := range h.before[:at] {
+		switch {
+		case e.Proc != won.Proc:
+		case e.Kind == kind.Started:
+			counted, logged = nil, nil
+		case e.Kind == kind.CountedVote && e.Int("term") == won.Int("term") && won.Str("group") == "": // reports name no group
+			counted = append(counted, fmt.Sprintf("\nat %s, the vote of the member %s", seconds(e.At), sim.Printable(e.Str("voter"))))
+		case e.Kind == kind.Log && aboutVotes.MatchString(e.Text):
+			logged = append(logged, fmt.Sprintf("\nat %s: %s", seconds(e.At), clipped(withoutTime(sim.Printable(e.Text)), maxLogLine)))
+		}
+	}
+	if counted != nil {
+		return " Its Raft library had counted:" + strings.Join(counted, "")
+	}
+	text = h.lastPacket(won)
+	if logged == nil {
+		return text + " raftsim does not see which votes it counted, and its log names none."
+	}
+	logged = logged[max(0, len(logged)-2*h.Servers):]
+	return text + " Its last " + sentences.Counted(len(logged), "log line") + " about votes:" + strings.Join(logged, "")
+}
+
+// lastPacket returns a sentence about the data of another server that has arrived just before an event, or "".
+func (h *history) lastPacket(before *record.Event) string {
+	packet := h.lastOf(before.Proc, before.Number, func(e *record.Event) bool {
+		return e.Kind == kind.Delivered && h.isServer(e.Str("from")) && (e.Str("type") == "data" || e.Str("type") == "datagram")
+	})
+	if packet == nil || before.At-packet.At > maxJoinDistance || h.Event(packet.Cause) == nil {
+		return ""
+	}
+	return fmt.Sprintf(" At %s it had got a packet that %s had sent at %s.", seconds(packet.At), packet.Str("from"), seconds(h.Event(packet.Cause).At))
+}
+
+func (e *Explanation) writeVotes(p *page) {
+	if len(e.Votes) > 0 {
+		p.head("The votes behind each leader")
+	}
+	for _, text := range e.Votes {
+		p.withItems("  ", text)
+	}
+}
