@@ -90,6 +90,9 @@ type porcupineModel struct {
 
 func (m porcupineModel) Name() string { return m.name }
 
+// Porcupine returns the model for Porcupine's own page.
+func (m porcupineModel) Porcupine() porcupine.Model { return m.model }
+
 // modelPanic returns the error for a panic of a model. It names the remedy for states that == cannot
 // compare.
 func modelPanic(p any) error {
