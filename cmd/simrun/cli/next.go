@@ -37,6 +37,9 @@ func (a *app) nextCommand(s *campaign.Summary, f *campaignFlags) string {
 // nextForFinding returns the one command for a finding, or the zero value.
 func (a *app) nextForFinding(k campaign.Kept, f *campaignFlags) campaign.Command {
 	command := func(name, file string) campaign.Command {
+		if f.night != nil && name != "shrink" { // the report names the copy in the store; shrink would write beside it
+			file = cmp.Or(f.night.FileOf(k.Identity, k.Scenario, k.Seed), file)
+		}
 		return campaign.Command{What: name, Line: a.program() + " " + name + " " + campaign.Quoted(file)}
 	}
 	switch v, _ := k.Result.Primary(); {

@@ -196,6 +196,16 @@ func (s *Shard) Build() store.Build { return s.plan.Build }
 // Path returns the path of a file of the store.
 func (s *Shard) Path(name string) string { return s.store.Path(name) }
 
+// FileOf returns the path of the smallest case that this night has stored of a run's finding, or "".
+func (s *Shard) FileOf(identity, scenario string, seed uint64) string {
+	for _, c := range s.store.CasesOf(identity) {
+		if c.Night == s.Night && c.Scenario == scenario && c.Seed == seed {
+			return s.Path(c.File)
+		}
+	}
+	return ""
+}
+
 // UseCatalogue lets the campaign count the runs of the shard.
 func (s *Shard) UseCatalogue(cat *scenarios.Catalogue) { s.config.Catalogue = cat }
 
