@@ -106,7 +106,7 @@ func seedFileHelp(command, scenario string) (h subject.Help) {
 		h.Example("Keep a failure as a Go test.", "export bug-small.seed --go -o bug_test.go")
 		h.Example("Write one seed of a scenario as a trace.", "export "+scenario+" --seed 7 --perfetto -o trace.json")
 		h.Example("Get logs and files just before and after a fault.", "export bug-small.seed --folder run --at before:0.1,after:0.1")
-		h.Group("Formats", "go", "record", "folder", "perfetto", "shiviz", "jepsen")
+		h.Group("Formats", "go", "record", "folder", "perfetto", "shiviz", "jepsen", "porcupine")
 		h.Group("Run", "seed", "set", "at", "hang")
 		h.Group("Output", "out", "force", "package", "catalogue")
 	}

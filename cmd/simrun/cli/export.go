@@ -7,6 +7,7 @@ import (
 	"go/format"
 	"go/parser"
 	"go/token"
+	"io"
 	"math"
 	"os"
 	"path/filepath"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/checker"
 	"raftsim/internal/run/recordfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -25,10 +27,11 @@ import (
 	"raftsim/scenarios/export"
 	"raftsim/scenarios/record"
 	"raftsim/scenarios/shrink"
+	"raftsim/scenarios/workload"
 )
 
 type exportFlags struct {
-	golang, record, perfetto, shiviz, jepsen bool
+	golang, record, perfetto, shiviz, jepsen, porcupine bool
 
 	seed    string
 	set     []string
@@ -46,7 +49,7 @@ type exportFlags struct {
 func newExport(a *app) *cobra.Command {
 	var f exportFlags
 	cmd := &cobra.Command{
-		Use:   "export FILE|SCENARIO --go|--record|--folder DIR|--perfetto|--shiviz|--jepsen",
+		Use:   "export FILE|SCENARIO --go|--record|--folder DIR|--perfetto|--shiviz|--jepsen|--porcupine",
 		Short: "Write a run as a Go test, a record or a folder, or for other tools",
 		Long: `explain, view and export read a record without the program that made it. FILE
 may be a record, except for --go.
@@ -79,6 +82,7 @@ violation (see replay).`
 	flags.BoolVar(&f.perfetto, "perfetto", false, "a trace for ui.perfetto.dev or chrome://tracing, as JSON")
 	flags.BoolVar(&f.shiviz, "shiviz", false, "a log with vector clocks for ShiViz")
 	flags.BoolVar(&f.jepsen, "jepsen", false, "the history of the clients, as EDN")
+	flags.BoolVar(&f.porcupine, "porcupine", false, "Porcupine's page of the key whose history is not linearizable, as HTML")
 	flags.StringVar(&f.seed, "seed", "1", "`seed` of the scenario: decimal, 0x hexadecimal, a commit hash, or random")
 	flags.StringArrayVar(&f.set, "set", nil, "change an option of the scenario, `KEY=VALUE`; may be repeated")
 	flags.StringVarP(&f.out, "out", "o", "", "write to `FILE`, like lost_update_test.go or trace.json (default: stdout)")
@@ -92,13 +96,13 @@ violation (see replay).`
 
 func (a *app) export(cmd *cobra.Command, name string, f *exportFlags) error {
 	formats := 0
-	for _, chosen := range [...]bool{f.golang, f.record, f.folder != "", f.perfetto, f.shiviz, f.jepsen} {
+	for _, chosen := range [...]bool{f.golang, f.record, f.folder != "", f.perfetto, f.shiviz, f.jepsen, f.porcupine} {
 		if chosen {
 			formats++
 		}
 	}
 	if formats != 1 {
-		return errors.New("export needs the flag --go, --record, --folder, --perfetto, --shiviz or --jepsen, and only one of them")
+		return errors.New("export needs the flag --go, --record, --folder, --perfetto, --shiviz, --jepsen or --porcupine, and only one of them")
 	}
 	if err := positive("hang", f.hang); err != nil {
 		return err
@@ -164,6 +168,10 @@ func (a *app) exportRun(cmd *cobra.Command, name string, f *exportFlags) ([]byte
 		err = recordfile.Write(&b, rec)
 		return b.Bytes(), err
 	}
+	if f.porcupine {
+		err = a.exportPorcupine(&b, name, rec)
+		return b.Bytes(), err
+	}
 	run := explain.RecordingOf(rec)
 	switch {
 	case f.perfetto:
@@ -177,6 +185,22 @@ func (a *app) exportRun(cmd *cobra.Command, name string, f *exportFlags) ([]byte
 		}
 	}
 	return b.Bytes(), err
+}
+
+func (a *app) exportPorcupine(w io.Writer, name string, rec *record.Record) error {
+	var own checker.Model
+	if s, err := a.cat.Lookup(rec.Scenario); err == nil && !recordfile.Is(name) { // a saved record lacks the types of the model
+		if custom, isCustom := s.Application.(*workload.Custom); isCustom {
+			own = custom.Model
+		}
+	}
+	err := export.Porcupine(w, rec, own)
+	if errors.Is(err, export.ErrLinearizable) {
+		return &failure{ExitInconclusive, fmt.Errorf("%s: %w", name, err)}
+	} else if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
 }
 
 func (a *app) noteWeakReads(rec *record.Record) {
