@@ -16,7 +16,6 @@ import (
 	"raftsim/scenarios/view/guest"
 )
 
-// With the long form of TestCauseOfMutant, raft-light.png is the picture docs/failures/view.png.
 var pictures = flag.String("pictures", "", "write screenshots of some pages to this `folder`")
 
 // inBothSchemes calls do with light colours, and with dark ones.

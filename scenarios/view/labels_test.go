@@ -37,7 +37,7 @@ func TestLabelsDoNotOverlap(t *testing.T) {
 				}
 			}
 			check("at first")
-			if got, want := c.Run(`document.querySelectorAll(".operation-text.contradicts").length`), c.Run("original.contradicting().length"); got != want {
+			if got, want := c.Run(`document.querySelectorAll(".operation-text.contradicts").length`), c.Run("original.contradicting.length"); got != want {
 				t.Errorf("%s of %s operations of the violation have their words", got, want)
 			}
 			c.Click(browsertest.MiddleOf("#cause"))
@@ -50,6 +50,7 @@ func TestLabelsDoNotOverlap(t *testing.T) {
 
 func TestTwoServersBelieveThatTheyLead(t *testing.T) {
 	c := play(t, saved(t, "etcd-shrunk"))
+	c.Shows("#verdict", "The checker names responses of n")
 	c.Run("goTo(9e9)")
 	c.Shows(".caption", "n2 leads, and n3 believes that it leads.")
 	if got := c.Run(`document.querySelectorAll("#marks .several").length`); got != "1" {

@@ -74,5 +74,5 @@ func TestPageFindsTheOutageOfItsRun(t *testing.T) {
 }
 
 func TestSubtitleStatesTheViolation(t *testing.T) {
-	play(t, saved(t, "answer")).Shows("#verdict", "no order of the operations explains c1 set k0 1099511627799 → 1099511627799; c1 get k0 → (empty)")
+	play(t, saved(t, "answer")).Shows("#verdict", "get k0 → (empty). It contradicts c1#")
 }

@@ -19,6 +19,8 @@ type Page struct {
 	Request guest.Request `json:"request"`
 	// Digest of the run outside the page, to compare with; "" for none.
 	Digest string `json:"digest"`
+	// Difference says how that run differs from the one that its seed file records; "" if it does not.
+	Difference string `json:"difference"`
 	// Playground: the page is for people who try things out, and begins with a few sentences.
 	Playground bool `json:"playground"`
 	// Record is the run. A page without a program contains it, and plays it. A page with a program makes
@@ -34,7 +36,7 @@ var files embed.FS
 // The scripts of the page, in their order.
 var scripts = []string{
 	"draw.js", "run.js", "ring.js", "logs.js", "servers.js", "diagram.js", "overview.js", "latency.js", "list.js", "cause.js",
-	"simulator.js", "links.js", "details.js", "whatif.js", "controls.js", "main.js",
+	"simulator.js", "address.js", "header.js", "details.js", "whatif.js", "controls.js", "main.js",
 }
 
 // firstLines begin each page.

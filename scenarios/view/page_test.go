@@ -74,7 +74,7 @@ func TestFailure(t *testing.T) {
 	if got, want := c.Run("document.body.dataset.digest"), digestOf(t, c.Run("original.done.file")); got != want {
 		t.Errorf("digest %s in the page, %s outside", got, want)
 	}
-	if text := c.Run("$('headline').textContent"); !strings.Contains(text, "ES/term-went-back") || !strings.Contains(text, "broke a rule at 2.60017") {
+	if text := c.Run("document.querySelector('header').textContent"); !strings.Contains(text, "ES/term-went-back") || !strings.Contains(text, "broke a rule at 2.60017") {
 		t.Errorf("the page says %q", text)
 	}
 	c.Wait("document.querySelector('.server.broken')")
@@ -105,14 +105,15 @@ func TestFailure(t *testing.T) {
 	c.Wait("document.querySelector('#picked .offer button')")
 	c.Run("document.querySelector('#picked .offer button').click()")
 	c.Wait("changed && changed.done")
+	c.Shows("#picked p", "and is lost")
 	if c.Run("document.querySelectorAll('svg.diagram').length") != "2" {
 		t.Error("the page does not show both runs")
 	}
 	if c.Run("changed.done.digest !== original.done.digest && changed.done.differs > 1e9") != "true" {
 		t.Errorf("the lost message changes nothing: %s", c.Run("JSON.stringify(changes)"))
 	}
-	if c.Run("time === changed.done.differs - 1") != "true" {
-		t.Errorf("the page is at %s, and not just before the first difference at %s", c.Run("time"), c.Run("changed.done.differs"))
+	if c.Run("time === changed.done.differs") != "true" {
+		t.Errorf("the page is at %s, and not at the first difference at %s", c.Run("time"), c.Run("changed.done.differs"))
 	}
 	file := c.Download("document.getElementById('save').click()", "canary-seed-1-changed.seed")
 	if !strings.Contains(file, "\nlost ") {
@@ -196,7 +197,7 @@ func TestPlayground(t *testing.T) {
 	c.Run("document.querySelector('#picked input').value = 'put k1'; document.querySelector('#picked .offer button').click()")
 	c.Wait("changed && changed.done && changes.length === 2 && changed.done.file.includes('= put k1 after ')")
 	// The page goes on to that operation, and not back to the crash.
-	c.Wait("time > 2e9 && changed.operations.get('c1').find((o) => o.at > time).what === 'put k1'")
+	c.Wait("time > 2e9 && changed.operations.get('c1').find((o) => o.at >= time).what === 'put k1'")
 
 	c.Run("document.getElementById('link').click()")
 	c.Wait("document.querySelector('#linked a')")
@@ -214,12 +215,13 @@ func TestPlayground(t *testing.T) {
 	before = c.Run("time")
 	c.Wait("time > " + before)
 
-	// Of a link without its end, the page says so, and shows its own run.
-	c.Open(link[:len(link)-20], 1280, 800, false)
+	// The page notices a link that lacks its end, or names no run.
+	c.Open(link[:strings.LastIndex(link, "&change=")], 1280, 800, false)
 	c.Wait("document.body && document.body.dataset.digest")
-	if got := c.Run("document.getElementById('newcomers').innerText"); !strings.HasPrefix(got, "The link is corrupted") {
-		t.Errorf("of a damaged link, the page says %q", got)
-	}
+	c.Shows("#notice", "This is not the run of the link")
+	c.Run("location.hash = 'scenario=mix'")
+	c.Wait("!changed && original.done")
+	c.Shows("#notice", `The link is corrupted: unknown scenario "mix"`)
 }
 
 // TestKeyboard changes a run without a mouse: it goes to a client, and types an operation for it.

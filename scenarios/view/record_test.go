@@ -117,7 +117,7 @@ func TestCauseOfHostedCrash(t *testing.T) {
 	c.Shows(".server.picked", "without power")
 	c.Shows("#lines .later", "panic: the log is corrupt")
 	c.Shows("#missing", "it is a test")
-	if got := c.Run("$('simulator').textContent.length + document.querySelectorAll('.offer, #whatif:not([hidden]), #link:not([hidden])').length"); got != "0" {
+	if got := c.Run("$('simulator').textContent.length + document.querySelectorAll('.offer, .changing:not([hidden])').length"); got != "0" {
 		t.Errorf("the page of a record has a simulator, or offers changes: %s", got)
 	}
 }
@@ -133,7 +133,7 @@ func TestCauseOfHostedAnswer(t *testing.T) {
 	}
 	c.Shows("#why .current", "n1 loses power")
 	// The red dot is where n1 gives the wrong answer, and not where c1 gets it.
-	c.Run("jump(original.answerTo(original.contradicting().find((o) => o.end === original.done.broken[0].at)).at); draw()")
+	c.Run("jump(original.answerTo(original.contradicting.find((o) => o.end === original.done.broken[0].at)).at); draw()")
 	c.Shows("#events .current", "answers c1#24: (empty)")
 	if c.Run("time < original.done.broken[0].at") != "true" {
 		t.Error("the server does not answer before the client has its answer")

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -9,9 +10,11 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
+	"raftsim/scenarios/shrink"
 	"raftsim/scenarios/view"
 	"raftsim/scenarios/view/guest"
 )
@@ -42,17 +45,18 @@ func (a *app) newPager(hang time.Duration) *pager {
 // pageOf returns the page that shows a case, and the digest of its run. text is the seed file of the
 // case, and name the name of that file or of the scenario.
 func (p *pager) pageOf(c *scenarios.Case, text []byte, name string) (html []byte, digest string, err error) {
-	file, err := p.cat.ParseSeedFile(name, text)
+	rec, expect, err := p.focusedRecord(c, text, name, p.hang, nil)
 	if err != nil {
 		return nil, "", err
 	}
-	rec, err := recordOfFile(p.cat, c, file.Expect, nil, p.hang)
-	if err != nil {
-		return nil, "", err
+	if !guest.IsRecorded(rec, expect) && len(rec.Findings) > 0 && shrink.Reseeds(p.cat, c.Scenario) {
+		if err := p.countSimilar(c, rec); err != nil {
+			return nil, "", err
+		}
 	}
-	campaign.AddNotes(rec, scenarios.LogNotesIn(string(text)))
-	guest.Focus(rec, file)
 	page, program := recordPage(rec, p.missing), p.program
+	page.Difference = guest.Difference(rec, expect)
+	p.noteDifference(name, page.Difference)
 	if err := p.cat.CheckRepeats(c.Scenario, "the page"); err != nil {
 		page.Missing, program = err.Error(), nil
 	}
@@ -61,6 +65,21 @@ func (p *pager) pageOf(c *scenarios.Case, text []byte, name string) (html []byte
 	}
 	html, err = page.HTML(program)
 	return html, page.Digest, err
+}
+
+// countSimilar gives the record of a new failure the seed file that a campaign would write. With real servers and Go tests, only
+// its similar runs can confirm a fix.
+func (p *pager) countSimilar(c *scenarios.Case, rec *record.Record) error {
+	defer p.busy(firstSilence, "making similar runs")()
+	res, err := campaign.Record(p.cat, c, p.hang)
+	if err != nil || res.Digest != rec.Digest { // programs that do not repeat their runs keep the file of the record
+		return err
+	}
+	res.Accept(func(v checker.Violation) bool { return v.Identity() != rec.Findings[0].Identity() })
+	written := campaign.Written{Case: c, Result: res}.Counted(context.Background(), p.cat, campaign.FewSimilar, p.hang)
+	text, err := written.Text(p.cat, campaign.Stem(c, res)+".seed", p.hints(c.Scenario))
+	rec.Case = string(scenarios.LogNotesIn(rec.Case).Into(text))
+	return err
 }
 
 // recordPage returns the page that plays a record. missing says why it cannot run a changed case.

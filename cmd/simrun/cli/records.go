@@ -27,20 +27,42 @@ func (a *app) namedRecord(cmd *cobra.Command, name, seed string, set []string, h
 	if err != nil {
 		return nil, err
 	}
-	file, err := a.cat.ParseSeedFile(name, text)
+	r, expect, err := a.focusedRecord(c, text, name, hang, w)
 	if err != nil {
 		return nil, err
 	}
-	r, err := recordOfFile(a.cat, c, file.Expect, w, a.hangFor(file, hang))
-	if err != nil {
-		return nil, err
-	}
-	campaign.AddNotes(r, scenarios.LogNotesIn(string(text)))
-	guest.Focus(r, file)
+	a.noteDifference(name, guest.Difference(r, expect))
 	if a.needs || !a.cat.IsBuiltin(c.Scenario) {
 		r.Command = a.program()
 	}
 	return r, nil
+}
+
+// focusedRecord records the case of a seed file, with the finding of that file first. It also returns what the file expects.
+// If the run is the recorded one, the record has the file itself, with all that a replay needs to confirm a fix.
+func (a *app) focusedRecord(c *scenarios.Case, text []byte, name string, hang time.Duration, w *record.Writer) (*record.Record, scenarios.Expect, error) {
+	file, err := a.cat.ParseSeedFile(name, text)
+	if err != nil {
+		return nil, scenarios.Expect{}, err
+	}
+	r, err := recordOfFile(a.cat, c, file.Expect, w, a.hangFor(file, hang))
+	if err != nil {
+		return nil, file.Expect, err
+	}
+	guest.Focus(r, file)
+	if guest.IsRecorded(r, file.Expect) {
+		r.Case = string(text)
+		return r, file.Expect, nil
+	}
+	err = guest.NameFinding(a.cat, r)
+	campaign.AddNotes(r, scenarios.LogNotesIn(string(text)))
+	return r, file.Expect, err
+}
+
+func (a *app) noteDifference(name, difference string) {
+	if difference != "" {
+		wrap(a.err, a.name+": ", "  ", name+": "+difference)
+	}
 }
 
 // recordOfFile records the case of a seed file. If the name of the current build can need programs that the case does not

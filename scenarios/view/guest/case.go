@@ -33,7 +33,7 @@ func (g *Guest) caseOf(q *Request) (*scenarios.Case, error) {
 	changed := *c
 	changed.Overrides = slices.Clone(c.Overrides)
 	for _, line := range q.Changes {
-		if err := change(&changed, v, line); err != nil {
+		if err := g.change(&changed, v, line); err != nil {
 			return nil, err
 		}
 	}
@@ -104,7 +104,28 @@ const drawnSlots = 100
 
 // change adds a line to the overrides of a case. A line replaces the one with the same key, and calm
 // takes a disturbance away.
-func change(c *scenarios.Case, v *sim.Vocabulary, line string) error {
+func (g *Guest) change(c *scenarios.Case, v *sim.Vocabulary, line string) error {
+	d, err := disturbanceOf(c, v, line)
+	if err != nil {
+		return err
+	}
+	isAim := func(o sim.Disturbance) bool { return v.Spec(o.Key.Purpose()).Aim }
+	hasUnlistedFaults := c.Base.Noisy || slices.ContainsFunc(c.Overrides, isAim)
+	if d.Value.Calm() && hasUnlistedFaults {
+		if err := g.listTimedFaults(c, v); err != nil {
+			return err
+		}
+	}
+	c.Overrides = slices.DeleteFunc(c.Overrides, func(o sim.Disturbance) bool { return o.Key == d.Key })
+	if !d.Value.Calm() || hasUnlistedFaults {
+		d.Alias = 0
+		c.Overrides = append(c.Overrides, d)
+	}
+	return nil
+}
+
+// disturbanceOf parses the line of a change, and gives it a free number if it asks for one.
+func disturbanceOf(c *scenarios.Case, v *sim.Vocabulary, line string) (sim.Disturbance, error) {
 	first := 0
 	if c.Base.Noisy {
 		first = drawnSlots
@@ -113,50 +134,31 @@ func change(c *scenarios.Case, v *sim.Vocabulary, line string) error {
 		d, err := v.ParseLine(strings.Replace(line, freeOrdinal, "#"+strconv.Itoa(n), 1))
 		if inner := errors.Unwrap(err); inner != nil && strings.HasPrefix(line, "op ") {
 			// About the operation that a user has typed. "calm" is for files.
-			return errors.New(strings.TrimSuffix(inner.Error(), ", or calm"))
+			return d, errors.New(strings.TrimSuffix(inner.Error(), ", or calm"))
 		} else if err != nil {
-			return fmt.Errorf("%s: %w", line, err)
+			return d, fmt.Errorf("%s: %w", line, err)
 		}
-		at := slices.IndexFunc(c.Overrides, func(o sim.Disturbance) bool { return o.Key == d.Key })
-		if at >= 0 && strings.Contains(line, freeOrdinal) {
-			continue
+		if !strings.Contains(line, freeOrdinal) || !hasLine(c, d.Key) {
+			return d, nil
 		}
-		if at >= 0 {
-			c.Overrides = slices.Delete(c.Overrides, at, at+1)
-		}
-		if !d.Value.Calm() || c.Base.Noisy {
-			d.Alias = 0
-			c.Overrides = append(c.Overrides, d)
-		}
-		return nil
 	}
 }
 
-// shortText returns a seed file that leaves out every default, so that it fits into a link.
-func shortText(c *scenarios.Case, v *sim.Vocabulary) string {
-	base := "calm"
-	if c.Base.Noisy {
-		base = "noise " + scenarios.FormatSeed(c.Base.Seed)
+func hasLine(c *scenarios.Case, key sim.Key) bool {
+	return slices.ContainsFunc(c.Overrides, func(o sim.Disturbance) bool { return o.Key == key })
+}
+
+// listTimedFaults gives each timed fault of a case's run a line, which does not change the run. One of them can then go
+// alone. Otherwise its line would switch off its whole series, and faults that wait for a leader would move.
+func (g *Guest) listTimedFaults(c *scenarios.Case, v *sim.Vocabulary) error {
+	res, err := g.runner.Run(c, scenarios.RunOptions{Record: true})
+	if err != nil {
+		return err
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "-- case.toml --\nversion = %d\nscenario = %q\nseed = %q\nbase = %q\n", scenarios.FileVersion, c.Scenario, scenarios.FormatSeed(c.Seed), base)
-	if len(c.Masks) > 0 {
-		b.WriteString("masks = [")
-		for i, m := range c.Masks {
-			fmt.Fprintf(&b, "%s%q", [...]string{"", ", "}[min(i, 1)], v.AppendMask(nil, m))
+	for _, d := range res.Recorded {
+		if v.Spec(d.Key.Purpose()).Timed && !hasLine(c, d.Key) {
+			c.Overrides = append(c.Overrides, d)
 		}
-		b.WriteString("]\n")
 	}
-	if c.ListedOperations {
-		b.WriteString("operations = \"listed\"\n")
-	}
-	for _, option := range c.Options.Differences() {
-		fmt.Fprintf(&b, "%s = %s\n", option.Key, option.Value)
-	}
-	b.WriteString("-- overrides --\n")
-	for _, d := range c.Overrides {
-		d.Alias = 0
-		b.WriteString(v.Line(d) + "\n")
-	}
-	return b.String()
+	return nil
 }

@@ -111,3 +111,26 @@ func TestFocusOnExpectedFinding(t *testing.T) {
 		}
 	}
 }
+
+func TestDifferenceFromTheRecordedRun(t *testing.T) {
+	lost := checker.Violation{Property: checker.Linearizability, Rule: "x", Mark: "lost"}
+	stale := checker.Violation{Property: checker.Linearizability, Rule: "x", Mark: "stale"}
+	recorded := scenarios.Expect{Verdict: scenarios.Violation, Signature: lost.Signature(), Identity: lost.Identity(), Digest: 1}
+	run := func(digest uint64, v checker.Violation) record.Summary {
+		return record.Summary{Verdict: "violation", Digest: digest, Findings: []record.Finding{{Violation: v}}}
+	}
+	for want, s := range map[string]record.Summary{
+		"": run(1, lost),
+		"This run has the same violation, and the digest 0000000000000002":            run(2, lost),
+		"This run has the violation LIN/x: stale":                                     run(1, stale),
+		"LIN/x: lost, and the digest 0000000000000001. This run has the verdict pass": {Verdict: "pass", Digest: 2},
+	} {
+		rec := &record.Record{Summary: s}
+		if got := guest.Difference(rec, recorded); !strings.Contains(got, want) || (got == "") != (want == "") {
+			t.Errorf("got %q, want %q", got, want)
+		}
+		if got := guest.Difference(rec, scenarios.Expect{Verdict: scenarios.Unstated}); got != "" {
+			t.Errorf("a file without a result gets %q", got)
+		}
+	}
+}

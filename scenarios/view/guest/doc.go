@@ -11,6 +11,7 @@
 //	"why"   the cause of its violation: see [Why]
 //	"done"  the result of the run, and its seed file: see [Done]
 //	"menu"  the scenarios and stories of the program: see [Menu]
+//	"valid" the case can run: see Request.Check
 //	"error" one sentence
 //
 // Times are nanoseconds of virtual time.

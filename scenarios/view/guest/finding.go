@@ -2,31 +2,13 @@ package guest
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
-
-// Focus prepares the record of a seed file's run for a page or an export. It puts the finding first that the file expects,
-// because the command explain is about that one too.
-func Focus(rec *record.Record, file *scenarios.SeedFile) {
-	rec.CutShort = campaign.CutShort(file)
-	at := slices.IndexFunc(rec.Findings, func(f record.Finding) bool { return f.Identity() == file.Expect.Identity })
-	if at < 0 {
-		at = slices.IndexFunc(rec.Findings, func(f record.Finding) bool { return f.Signature() == file.Expect.Signature })
-	}
-	if at > 0 {
-		expected := rec.Findings[at]
-		copy(rec.Findings[1:], rec.Findings[:at])
-		rec.Findings[0] = expected
-	}
-}
 
 // BrokenBy describes a finding of a record for a page.
 func BrokenBy(rec *record.Record, f *record.Finding) Broken {

@@ -3,6 +3,7 @@ package guest
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
@@ -15,14 +16,14 @@ type Guest struct {
 	runner    *scenarios.Runner
 	send      func(message string)
 
-	// The run with which later ones are compared, the last run, and the one that goes on.
-	first, last, running course
+	courses map[int]course // of the runs that the page may still show, by the IDs of their requests
+	running course
 }
 
 // New returns a guest that knows the scenarios of a catalogue. It calls send with each message for
 // the page.
 func New(cat *scenarios.Catalogue, send func(message string)) *Guest {
-	return &Guest{catalogue: cat, runner: scenarios.NewRunner(cat), send: send}
+	return &Guest{catalogue: cat, runner: scenarios.NewRunner(cat), send: send, courses: make(map[int]course)}
 }
 
 // Request is what the page asks for. Menu asks for the scenarios. Otherwise a run is made: of a seed
@@ -39,8 +40,12 @@ type Request struct {
 	// case. In them, "#?" is a number that is still free, and the value "calm" deletes a line.
 	Set     []string `json:"set"`
 	Changes []string `json:"changes"`
-	// Compare looks for the first difference from the last run that did not have this field.
-	Compare bool `json:"compare"`
+	// First and Last are the IDs of the runs that the page shows: the one without changes, and the newest one. A run with
+	// changes is compared with both.
+	First int `json:"first"`
+	Last  int `json:"last"`
+	// Check asks only whether the case is valid. It makes no run.
+	Check bool `json:"check"`
 	// Brief asks for the result alone, without a picture. The run takes much less time.
 	Brief bool `json:"brief"`
 	// Fails says that the run probably breaks a rule. Without it, a long run that does so is made again.
@@ -86,34 +91,41 @@ func (g *Guest) answer(q *Request) (err error) {
 	if err != nil {
 		return err
 	}
+	if q.Check {
+		g.tell(q.ID, "valid", true)
+		return nil
+	}
 	v, err := g.catalogue.Vocabulary(c.Scenario)
 	if err != nil {
 		return err
 	}
-	rec, res, err := g.run(q, c)
+	rec, err := g.run(q, c)
 	if err != nil {
 		return err
 	}
+	file := &scenarios.SeedFile{Expect: scenarios.Expect{Verdict: scenarios.Unstated}}
 	if q.File != "" {
-		file, err := g.catalogue.ParseSeedFile(q.Name, []byte(q.File))
-		if err != nil {
+		if file, err = g.catalogue.ParseSeedFile(q.Name, []byte(q.File)); err != nil {
 			return err
 		}
 		Focus(rec, file)
 	}
-	done := summary(rec)
-	if err := done.addCase(c, v, res); err != nil {
-		return err
-	}
 	if q.Brief {
-		g.tell(q.ID, "done", done)
+		g.tell(q.ID, "done", summary(rec))
 		return nil
 	}
-	if course := g.running; q.Compare {
-		done.Differs, done.New, g.last = course.firstDifference(g.first), course.firstDifference(g.last), course
-	} else {
-		g.first, g.last = course, course
+	if len(q.Changes)+len(q.Set) == 0 && IsRecorded(rec, file.Expect) {
+		rec.Case = q.File
+	} else if err := NameFinding(g.catalogue, rec); err != nil {
+		return err
 	}
+	done := summary(rec)
+	done.addLines(c, v)
+	if len(q.Changes) > 0 {
+		done.Differs, done.New = g.running.firstDifference(g.courses[q.First]), g.running.firstDifference(g.courses[q.Last])
+	}
+	maps.DeleteFunc(g.courses, func(id int, _ course) bool { return id != q.First && id != q.Last })
+	g.courses[q.ID] = g.running
 	g.conclude(q.ID, rec, done)
 	return nil
 }
@@ -126,30 +138,30 @@ const (
 )
 
 // run makes the run of a request, and sends its portions while it goes on.
-func (g *Guest) run(q *Request, c *scenarios.Case) (*record.Record, *scenarios.Result, error) {
+func (g *Guest) run(q *Request, c *scenarios.Case) (*record.Record, error) {
 	if q.Brief {
 		res, err := g.runner.Run(c, scenarios.RunOptions{})
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
-		return withoutEvents(g.catalogue, c, res), res, nil
+		return withoutEvents(g.catalogue, c, res), nil
 	}
 	r, limit := newReel(q.ID, g.send), passingLimit
 	if q.Fails {
 		limit = failingLimit
 	}
 	g.running = nil
-	rec, res, err := g.runner.Record(c, &record.Writer{Limit: limit, Stream: func(e *record.Event) {
+	rec, _, err := g.runner.Record(c, &record.Writer{Limit: limit, Stream: func(e *record.Event) {
 		r.add(e)
 		g.running.add(e)
 	}}, nil)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if rec.Dropped == 0 || len(rec.Findings) == 0 { // the page has got all events
 		r.finish()
 		rec.Dropped = 0
-		return rec, res, nil
+		return rec, nil
 	}
 	g.tell(q.ID, "again", true)
 	if !q.Fails {
@@ -157,7 +169,7 @@ func (g *Guest) run(q *Request, c *scenarios.Case) (*record.Record, *scenarios.R
 		return g.run(q, c)
 	}
 	newReel(q.ID, g.send).replay(rec)
-	return rec, res, nil
+	return rec, nil
 }
 
 // tell sends one message. Its content is a struct of this package or a plain value: it always has a JSON

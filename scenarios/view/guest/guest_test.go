@@ -111,7 +111,7 @@ func TestWhatIf(t *testing.T) {
 	if before.Error != "" {
 		t.Fatal(before.Error)
 	}
-	after := ask(guest.Request{Scenario: "case-1-commit", Seed: "1", Compare: true, Changes: []string{
+	after := ask(guest.Request{ID: 1, Scenario: "case-1-commit", Seed: "1", Changes: []string{
 		"lost n1>n2 vote t1 #0 = yes", "crash-at n1 #? = at 400ms for 1s",
 	}})
 	if after.Error != "" {
@@ -121,12 +121,8 @@ func TestWhatIf(t *testing.T) {
 		t.Errorf("the changes changed nothing: digest %s, first difference at %d", after.Done.Digest, after.Done.Differs)
 	}
 	again := ask(guest.Request{File: after.Done.File, Name: "saved"})
-	short := ask(guest.Request{File: after.Done.Short, Name: "link"})
-	if again.Error != "" || short.Error != "" {
-		t.Fatal(again.Error, short.Error)
-	}
-	if again.Done.Digest != after.Done.Digest || short.Done.Digest != after.Done.Digest {
-		t.Errorf("digests %s, as a file %s, as a link %s", after.Done.Digest, again.Done.Digest, short.Done.Digest)
+	if again.Error != "" || again.Done.Digest != after.Done.Digest {
+		t.Fatalf("the digest is %s, but its file gives %q and %+v", after.Done.Digest, again.Error, again.Done)
 	}
 	undone := ask(guest.Request{File: after.Done.File, Name: "saved", Changes: []string{
 		"lost n1>n2 vote t1 #0 = calm", "crash-at n1 #0 = calm",
@@ -142,15 +138,17 @@ func TestFirstDifference(t *testing.T) {
 	ask := conversation(t)
 	ask(guest.Request{Servers: 3})
 	const crash = "crash-at n1 #? = at 1195ms for 1s"
-	for _, want := range []struct {
+	for i, want := range []struct {
 		changes      []string
+		last         int // the page has discarded the later runs
 		differs, new int64
 	}{
-		{[]string{crash}, 1_195_000_000, 1_195_000_000},
-		{[]string{crash, "isolate n2 #? = at 3001ms for 1s both"}, 1_195_000_000, 3_001_000_000},
-		{[]string{"lost n1>n2 vote t99 #0 = yes"}, -1, 1_195_000_000},
+		{[]string{crash}, 0, 1_195_000_000, 1_195_000_000},
+		{[]string{crash, "isolate n2 #? = at 3001ms for 1s both"}, 1, 1_195_000_000, 3_001_000_000},
+		{[]string{crash, "isolate n2 #? = at 4001ms for 1s both"}, 1, 1_195_000_000, 4_001_000_000},
+		{[]string{"lost n1>n2 vote t99 #0 = yes"}, 3, -1, 1_195_000_000},
 	} {
-		got := ask(guest.Request{Servers: 3, Compare: true, Changes: want.changes})
+		got := ask(guest.Request{ID: i + 1, Last: want.last, Servers: 3, Changes: want.changes})
 		if got.Error != "" {
 			t.Fatal(got.Error)
 		}
@@ -195,12 +193,34 @@ func TestDelete(t *testing.T) {
 		}
 	}
 	key, _, _ := strings.Cut(line, " = ")
-	after := ask(guest.Request{Scenario: "mixed", Seed: "1", Compare: true, Changes: []string{key + " = calm"}})
+	after := ask(guest.Request{Scenario: "mixed", Seed: "1", Changes: []string{key + " = calm"}})
 	if after.Error != "" || after.Done.Differs < 0 {
 		t.Fatalf("without %q: %q, first difference at %d", line, after.Error, after.Done.Differs)
 	}
 	if slices.Contains(after.values("fault", "line"), line) {
 		t.Errorf("%q still strikes", line)
+	}
+}
+
+// TestDeleteOneOfASeries deletes a fault that another fault has become, with a random base and with a calm one.
+func TestDeleteOneOfASeries(t *testing.T) {
+	const rotation = "-- case.toml --\nversion = 1\nscenario = \"calm\"\nseed = 1\nbase = \"calm\"\nrun.window = \"2s\"\n" +
+		"-- overrides --\nrotation #0 = at 500ms for 300ms any 7\n"
+	for key, q := range map[string]guest.Request{
+		"split #500003": {Scenario: "harm", Seed: "58", Set: []string{`workload.classes=["append"]`}},
+		"split #600002": {File: rotation},
+	} {
+		ask := conversation(t)
+		before := ask(q)
+		if before.Error != "" {
+			t.Fatal(before.Error)
+		}
+		q.Changes = []string{key + " = calm"}
+		after, all := ask(q), before.values("fault", "line")
+		want := slices.DeleteFunc(slices.Clone(all), func(line string) bool { return strings.HasPrefix(line, key+" ") })
+		if got := after.values("fault", "line"); len(want) != len(all)-1 || len(want) < 3 || !slices.Equal(got, want) {
+			t.Errorf("without %s, the faults are\n%q\nand before they were\n%q", key, got, all)
+		}
 	}
 }
 

@@ -24,11 +24,10 @@ type Done struct {
 	Steps      uint64   `json:"steps"`
 	End        int64    `json:"end"`
 	FaultsEnd  int64    `json:"faultsEnd"`  // later disturbances have no effect
-	Differs    int64    `json:"differs"`    // with Compare: when the first event differs; -1 if none does
-	New        int64    `json:"new"`        // the same, compared with the last run
+	Differs    int64    `json:"differs"`    // with changes: when the first event differs; -1 if none does
+	New        int64    `json:"new"`        // the same, compared with Request.Last
 	Overrides  []string `json:"overrides"`  // the lines of the case
 	File       string   `json:"file"`       // its seed file
-	Short      string   `json:"short"`      // the same without defaults and result, for a link
 	ListedOnly bool     `json:"listedOnly"` // clients do only the operations in the lines
 	// Processes are those of the run. Listed has the numbers of the operations in the lines, by client.
 	Processes []record.Process    `json:"processes"`
@@ -63,6 +62,9 @@ type Why struct {
 	Key         []WhyEvent `json:"key"`
 	Contradicts []uint64   `json:"contradicts"`
 	Shows       uint64     `json:"shows"`
+	// Operations has those that the explanation names, like "c2#4". Wrong is the one whose response shows the violation, or "".
+	Operations []string `json:"operations"`
+	Wrong      string   `json:"wrong"`
 	// Stopped is when the answers stopped at a standstill, or 0.
 	Stopped int64 `json:"stopped"`
 	// Cause is the position in Key of the most likely cause.
@@ -90,14 +92,23 @@ func (g *Guest) conclude(id int, rec *record.Record, done *Done) {
 	if e, err := explain.FromRecord(rec, ""); err == nil {
 		f := &rec.Findings[0]
 		e.Shrunk = e.Shrunk && !rec.CutShort
-		if last := e.Key[len(e.Key)-1]; last.Number > f.Shows && len(last.Procs) > 0 { // the last of several answers shows it
-			done.Broken[0].At, done.Broken[0].Proc = int64(last.At), last.Procs[0]
-		}
-		g.tell(id, "why", Why{
+		why := Why{
 			Needs: e.Needs, Broken: e.Broken, Steps: e.Past, Events: whyEvents(e.Events), Key: whyEvents(e.Key),
 			Contradicts: f.Contradicts, Shows: f.Shows, Stopped: int64(e.Stopped),
 			Cause: causeOf(rec, e), Sections: e.Sections(explain.TextOptions{CutShort: rec.CutShort}),
-		})
+		}
+		for _, o := range e.Operations {
+			why.Operations = append(why.Operations, o.Name)
+			if o.Wrong {
+				why.Wrong = o.Name
+			}
+		}
+		last := e.Key[len(e.Key)-1]
+		showsInResponse := last.Number > f.Shows || why.Wrong != "" // the explanation can choose another one than the checker
+		if showsInResponse && len(last.Procs) > 0 && last.At != sim.Never {
+			done.Broken[0].At, done.Broken[0].Proc = int64(last.At), last.Procs[0]
+		}
+		g.tell(id, "why", why)
 	} else if len(rec.Findings) > 0 {
 		g.tell(id, "why", Why{Broken: []string{sim.Printable(err.Error())}})
 	}
@@ -132,9 +143,9 @@ func summary(rec *record.Record) *Done {
 	return d
 }
 
-// addCase adds what a page needs to change the case.
-func (d *Done) addCase(c *scenarios.Case, v *sim.Vocabulary, res *scenarios.Result) error {
-	d.Short, d.Listed = shortText(c, v), make(map[string][]uint64)
+// addLines adds what a page needs to change the case.
+func (d *Done) addLines(c *scenarios.Case, v *sim.Vocabulary) {
+	d.Listed = make(map[string][]uint64)
 	for _, o := range c.Overrides {
 		d.Overrides = append(d.Overrides, v.Line(o))
 		if s := o.Key.Subject(); v.Class(o) == sim.ClassOperation {
@@ -142,13 +153,6 @@ func (d *Done) addCase(c *scenarios.Case, v *sim.Vocabulary, res *scenarios.Resu
 			d.Listed[client] = append(d.Listed[client], uint64(s.Epoch))
 		}
 	}
-	file, err := (&scenarios.SeedFile{
-		Human:  scenarios.SeedFileTitle + "\n\nSaved from a page of simrun view.",
-		Case:   c,
-		Expect: scenarios.Expect{Verdict: res.Verdict, Signature: res.Signature, Identity: res.Identity(), Digest: res.Digest, Steps: res.Steps},
-	}).Format(v)
-	d.File = string(file)
-	return err
 }
 
 // withoutEvents returns the part of a record that summary reads, for a run that wrote none.

@@ -3,7 +3,7 @@
 
 // causeStretch returns the stretch of time that has some times, the violation, and the operations that it names.
 function causeStretch(run, ...times) {
-  const all = [...times, run.done.broken[0].at, ...run.contradicting().flatMap((o) => (o.outcome === "completed" ? [o.at, o.end] : [o.at]))];
+  const all = [...times, run.done.broken[0].at, ...run.contradicting.flatMap((o) => (o.outcome === "completed" ? [o.at, o.end] : [o.at]))];
   const [from, to] = [Math.min(...all), Math.max(...all)];
   const long = Math.max(to - from, 10e6);
   return { from: Math.max(0, from - 0.12 * long), span: 1.3 * long, held: true };
@@ -19,12 +19,12 @@ function drawWhy(run, time, chosen, show) {
     $("cause").hidden = $("read").hidden = key.length === 0;
     $("why").replaceChildren(
       html("ol", {}, ...key.map((e, i) => html("li", {}, html("button", { onclick: () => show(e), title: clipped(e.text, 400) },
-        html("i", {}, String(i + 1)), html("time", {}, decimal(e.at, 3)), html("span", {}, ...subjectOf(run, e), clipped(e.text, 400)))))),
+        html("i", {}, String(i + 1)), html("time", {}, decimal(e.at, 3)), html("span", {}, ...subjectOf(run, e), clipped(wordsOf(run, e), 400)))))),
       ...paragraphs(broken),
       ...(sections || []).map((section) => sectionOf(run, section)));
   }
   key.forEach((e, i) => $("why").firstChild.children[i].classList.toggle("current", chosen?.at === time ? e.number === chosen.number : e.at === time));
-  if (outdated($("cause"), chosen) && chosen && !PHONE.matches) $("why").querySelector(".current")?.scrollIntoView({ block: "nearest" });
+  if (outdated($("cause"), chosen, run.why) && !PHONE.matches) $("why").querySelector(".current")?.scrollIntoView({ block: "nearest" });
 }
 
 // sectionOf returns a section of the explanation. Its text is hidden until the reader opens the explanation.
@@ -53,6 +53,13 @@ function showExplanation(whole) {
   $("reason").classList.toggle("whole", whole);
   $("read").textContent = whole ? "Key events" : "Explain";
   $("why").scrollTop = 0;
+  if (whole) $("why").focus({ preventScroll: true }); // so that the keys scroll it
+}
+
+// wordsOf returns the text of a key event. That of the wrong response begins with its server.
+function wordsOf(run, e) {
+  const o = run.wrong;
+  return o?.server && o.events.at(-1) === e.number ? `gets the wrong response from ${o.server}: ${nameOf(o)} ${inShort(o)}` : e.text;
 }
 
 // subjectOf returns the process that acts in a key event. Faults, and some judges, name it themselves.

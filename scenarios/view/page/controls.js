@@ -39,10 +39,14 @@ $("whatif").addEventListener("toggle", () => {
   draw();
   if ($("whatif").open) $("whatif").scrollIntoView({ block: "nearest" });
 });
-$("jump").addEventListener("change", () => {
-  jump(Number($("jump").value));
-  $("jump").selectedIndex = 0;
-});
+$("jump").addEventListener("change", () => $("jump").value && jump(Number($("jump").value)));
+// The second click of a double click would make a second change, or hit the button that has taken the place of the first.
+for (const id of ["picked", "struck", "changes"]) $(id).addEventListener("click", (e) => e.detail > 1 && e.target.matches("button") && swallow(e), true);
+
+function swallow(e) {
+  e.preventDefault();
+  e.stopPropagation();
+}
 
 const KEYS = { " ": "play", ArrowLeft: "back", ArrowRight: "forward", e: "election", f: "fault", b: "broke", c: "cause" };
 document.addEventListener("keydown", (e) => {
@@ -50,6 +54,7 @@ document.addEventListener("keydown", (e) => {
   if (e.key === "Escape" && picked) leavePicked();
   if (e.ctrlKey || e.metaKey || e.altKey || /^(SELECT|INPUT|TEXTAREA)$/.test(e.target.tagName) && e.target.id !== "slider") return;
   if (e.key === " " && /^(BUTTON|SUMMARY)$/.test(e.target.tagName)) return; // it presses the button
+  if ([" ", "Home", "End"].includes(e.key) && e.target.closest("#why, #picked, .list ol")) return; // it scrolls the text
   if (e.key === "Home" || e.key === "End") jump(e.key === "Home" ? 0 : shown().now);
   else if (!KEYS[e.key] || $(KEYS[e.key]).closest("[hidden]")) return;
   else ACTIONS[KEYS[e.key]]();
@@ -71,20 +76,27 @@ function save() {
 }
 
 async function link() {
-  const address = location.href.replace(/#.*/, "") + "#case=" + (await pack(shown().done.short));
+  const address = addressOfView();
   const copied = navigator.clipboard && await navigator.clipboard.writeText(address).then(() => true, () => false);
   $("linked").hidden = false;
-  $("linked").replaceChildren(html("a", { href: address }, `This run (${address.length} bytes)`), copied ? ": the link is copied." : ": copy this link.", " It works wherever this page is.");
+  $("linked").replaceChildren(html("a", { href: address }, "This run, at this moment"), copied ? ": the link is copied." : ": copy this link.", " Its reader needs this page too.");
 }
 
 function buildMenu(menu) {
   const seed = html("input", { value: "1", size: "8", "aria-label": "seed" });
   const scenario = html("select", { "aria-label": "scenario" }, ...menu.scenarios.map((s) => html("option", { value: s.name, title: s.doc }, s.name)));
   const story = html("select", { "aria-label": "story" }, ...menu.stories.map((s) => html("option", { value: s.name }, s.name + ": " + s.doc.slice(0, 70))));
-  const show = (request, introduction) => { $("other").close(); open(request, introduction); scrollTo(0, 0); };
+  const mistake = html("p", { class: "bad", role: "alert" });
+  const show = async (request) => {
+    mistake.textContent = (await simulator.call({ ...request, check: true })).error ?? "";
+    if (mistake.textContent) return;
+    $("other").close();
+    open(request);
+    scrollTo(0, 0);
+  };
   $("menu").replaceChildren(html("h2", {}, "Run something else"),
-    html("p", {}, "A calm cluster of ", ...[3, 5, 7].map((n) => html("button", { onclick: () => show({ servers: n }, false) }, n + " servers"))),
+    html("p", {}, "A calm cluster of ", ...[3, 5, 7].map((n) => html("button", { onclick: () => show({ servers: n }) }, n + " servers"))),
     html("p", { hidden: menu.stories.length === 0 }, "A story: ", story, " ",
-      html("button", { id: "tell", onclick: () => show({ scenario: story.value, seed: "1" }, menu.stories.find((s) => s.name === story.value).text) }, "Show")),
-    html("p", {}, "A scenario: ", scenario, " seed ", seed, " ", html("button", { onclick: () => show({ scenario: scenario.value, seed: seed.value }, false) }, "Run")));
+      html("button", { id: "tell", onclick: () => show({ scenario: story.value, seed: "1" }) }, "Show")),
+    html("p", {}, "A scenario: ", scenario, " seed ", seed, " ", html("button", { onclick: () => show({ scenario: scenario.value, seed: seed.value.trim() }) }, "Run")), mistake);
 }

@@ -8,13 +8,16 @@ const FATES = new Map([
 
 // detailsOf returns a heading, and the elements below it.
 function detailsOf(picked, run, time) {
-  if (picked.message) return aboutMessage(picked.message);
+  if (picked.message) return aboutMessage(picked.message, run);
   return picked.client ? aboutClient(picked, run, time) : aboutServer(picked.server, run, time);
 }
 
-function aboutMessage(m) {
+// aboutMessage also says what the receiver does with a message. For a reply, that has the response.
+function aboutMessage(m, run) {
   const fate = m.fate === "arrives" ? "arrives at " + seconds(m.arrives) : FATES.get(m.fate) || "is lost";
-  return [words(m), html("p", {}, `It is sent at ${seconds(m.sent)}, and ${fate}.`), html("p", {}, html("code", {}, `${m.key} ${m.content}`))];
+  const effects = run.told.filter((e) => m.fate === "arrives" && e.at === m.arrives && e.step === m.step && e.proc === m.to).map((e) => e.text);
+  return [words(m), html("p", {}, `It is sent at ${seconds(m.sent)}, and ${fate}.`), html("p", {}, html("code", {}, `${m.key} ${m.content}`)),
+    effects.length ? html("p", {}, clipped(`Then ${m.to} ${effects.join("; ")}`, LIST.letters)) : ""];
 }
 
 function aboutClient({ client, operation }, run, time) {

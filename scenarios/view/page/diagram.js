@@ -2,7 +2,7 @@
 // lanes. The operations of a client are bars in its lane.
 "use strict";
 
-const DIAGRAM = { left: 44, top: 30, rows: 4, thin: 12, letter: 6.1, boldLetter: 7.6, caption: 15, clear: 10 };
+const DIAGRAM = { left: 44, top: 30, rows: 4, thin: 12, narrow: 14, roomy: 24, letter: 6.1, boldLetter: 7.6, caption: 15, clear: 10 };
 
 // fittingStretch returns a stretch of time around a time that is not empty, and whose messages can be told
 // apart. lead is the part of it that lies before that time.
@@ -28,7 +28,7 @@ class Diagram {
     this.title = svg("title"); // of the thing below the pointer
     this.heading = svg("g");
     this.now = svg("path", { class: "now" });
-    this.picture = svg("svg", { class: "diagram", role: "group", "aria-label": "diagram: the list of events has the same in words" }, this.title, this.now, this.content, this.heading);
+    this.picture = svg("svg", { class: "diagram", role: "group", "aria-label": "diagram: the list of events has the same in words" }, this.title, this.content, this.heading);
     this.room = html("div", { class: "room" }, this.picture);
     this.legend = html("p", { class: "legend" });
     this.element = html("section", { class: "panel lanes" }, this.room, this.legend);
@@ -74,26 +74,30 @@ class Diagram {
     }
     this.moved = DIAGRAM.left + (this.drawn.from - from) * this.scale;
     this.content.setAttribute("transform", `translate(${this.moved} 0)`);
-    this.now.setAttribute("d", `M${round(DIAGRAM.left + (time - from) * this.scale)} 16V${this.bottom}`);
+    this.now.setAttribute("d", `M${this.x(time)} 16V${this.bottom}`);
+    const wrong = this.lanes.get(run.wrong?.client);
+    if (outdated(this.room, wrong?.top, this.height) && wrong) this.room.scrollTop = wrong.top + wrong.rows * wrong.bar - this.height;
   }
 
   // layOut gives each process its lane: { y, top, rows, bar }. If the room is too small, only the clients
   // that matter keep bars with words. Servers share the room that the others leave. Each operation that the violation
-  // names has a line for its words above the lane of its client.
+  // names has a line for its words above the lane of its client. These clients come first, so they need no scrolling.
   layOut(run, picked) {
-    const [servers, others] = [run.named("server"), [...run.named("other"), ...run.named("client")]];
+    const named = run.contradicting;
+    const first = new Set([run.wrong, ...named].filter(Boolean).map((o) => o.client));
+    const [servers, others] = [run.named("server"), [...new Set([...first, ...run.named("other"), ...run.named("client")])]];
     const rows = others.map((name) => Math.min(DIAGRAM.rows, 1 + (run.operations.get(name) || []).reduce((most, o) => Math.max(most, o.row), 0)));
     const sum = (list) => list.reduce((all, n) => all + n, 0);
-    const named = run.contradicting();
     const free = this.height - DIAGRAM.top - 4 - DIAGRAM.caption * named.length;
     const bar = Math.min(24, Math.floor((free - 28 * servers.length) / Math.max(1, sum(rows))));
     const wide = new Set([picked?.client, ...named.map((o) => o.client)]);
     const bars = others.map((name, i) => (bar >= 14 || wide.has(name) ? Math.max(bar, 16) : DIAGRAM.thin / rows[i]));
-    const high = Math.min(130, Math.max(24, Math.floor((free - sum(bars.map((one, i) => one * rows[i]))) / Math.max(1, servers.length))));
+    const share = (lanes) => Math.floor((free - sum(bars.slice(0, lanes).map((one, i) => one * rows[i]))) / Math.max(1, servers.length));
+    const high = Math.min(130, Math.max(share(others.length), Math.min(DIAGRAM.roomy, share(first.size)), DIAGRAM.narrow));
     this.peers = run.messages.some((m) => servers.includes(m.from) && servers.includes(m.to)); // if not, the messages of clients matter
     this.lanes = new Map();
     let top = DIAGRAM.top;
-    for (const name of servers) this.lanes.set(name, { y: (top += high) - high / 2, server: true });
+    for (const name of servers) this.lanes.set(name, { y: (top += high) - high / 2, server: true, high });
     others.forEach((name, i) => {
       top += DIAGRAM.caption * named.filter((o) => o.client === name).length;
       this.lanes.set(name, { y: top + Math.max(bars[i], DIAGRAM.thin) / 2, top, rows: rows[i], bar: bars[i] });
@@ -126,7 +130,7 @@ class Diagram {
     }
     for (const [name, lane] of this.lanes) this.lane(run, name, lane);
     const remark = this.messages(run, picked);
-    const contradicting = run.contradicting().filter((o) => o.at <= to && o.end >= from);
+    const contradicting = run.contradicting.filter((o) => o.at <= to && o.end >= from);
     for (const [name, lane] of this.lanes) {
       if (!lane.server) this.operations(run, name, lane, picked, contradicting.some((o) => o.client === name));
     }
@@ -138,7 +142,7 @@ class Diagram {
     }
     this.causes(run);
     this.labels.place();
-    this.content.replaceChildren(...this.paths.elements(), ...this.signs.elements("text"), ...this.texts);
+    this.content.replaceChildren(...this.paths.elements(), this.now, ...this.signs.elements("text"), ...this.texts);
     const others = run.named("other");
     const entries = [...this.used].sort(([a], [b]) => a.length - b.length || BY_NUMBER(a, b));
     if (outdated(this.legend, entries.join(), remark, others.join())) {
@@ -160,7 +164,7 @@ class Diagram {
   }
 
   // lane draws the life of a process: when it leads, is down, stands still, and has a cut link.
-  lane(run, name, { y, server }) {
+  lane(run, name, { y, server, high }) {
     const [from, to] = [this.drawn.from, Math.min(this.drawn.to, run.now)];
     const line = (a, b) => `M${this.x(Math.max(a, from))} ${y}H${this.x(Math.min(b, to))}`;
     for (const [a, b, cut] of server ? periods(run.isolation.get(name), from, to, (c) => c.to.length + c.from.length > 0) : []) {
@@ -170,13 +174,13 @@ class Diagram {
     this.paths.add(server ? "lane" : "grid", line(from, to));
     for (const [a, b, look, state] of periods(run.states.get(name), from, to, (s) => lookOf(s) + (s.leads ? " " + termClass(s.term) : ""))) {
       if (look === "is-up") continue;
-      this.paths.add("life " + look, line(a, b));
-      if (!look.includes("is-leader")) this.used.set(look.split(" ")[0], state.status === "paused" ? "paused" : "down");
+      if (state.status !== "spare") this.paths.add("life " + look, line(a, b));
+      if (state.status !== "spare" && !look.includes("is-leader")) this.used.set(look.split(" ")[0], state.status === "paused" ? "paused" : "down");
       // A server can end again as soon as it starts.
       const begins = [Math.max(a, from), ...(run.ends.get(name) || []).map((e) => e.at).filter((at) => at > Math.max(a, from) && at < b)];
       begins.forEach((at, i) => {
         const text = state.leads && state.status === "up" ? "leads" + inTerm(state) : conditionOf(run, state, at);
-        if (this.x(begins[i + 1] ?? b) - this.x(at) > text.length * DIAGRAM.letter + 24) this.labelAt(RANK.life, "life-text", [14, 32, 50].map((gap) => [this.x(at) + gap, y - 9]), text);
+        if (this.x(begins[i + 1] ?? b) - this.x(at) > text.length * DIAGRAM.letter + 24) this.labelAt(RANK.life, "life-text", [14, 32, 50].map((gap) => [this.x(at) + gap, high < DIAGRAM.roomy ? y + 3 : y - 9]), text);
       });
     }
   }
@@ -185,14 +189,14 @@ class Diagram {
   messages(run, picked) {
     const { from, to, most } = this.drawn;
     const ofServers = (m) => !this.peers || this.lanes.get(m.from).server && this.lanes.get(m.to).server;
-    const focus = picked?.server || run.done?.broken[0]?.proc;
+    const focus = picked?.server || run.wrong?.server || run.done?.broken[0]?.proc;
     // Slow messages that neither begin nor end here would cover everything.
     const all = run.between(from, to).filter((m) => this.lanes.has(m.from) && this.lanes.has(m.to) && (m.sent >= from || m.end <= to));
     const [shown, remark] = [
-      [() => true, "", 0.6], [ofServers, "Not drawn: messages of clients.", 0.8],
-      [(m) => ofServers(m) && run.matters(m), "Not drawn: messages of clients, and those without effect.", 0.6],
+      [() => true, "", 0.6], [ofServers, this.peers ? "Not drawn: messages of clients." : "", 0.8],
+      [(m) => ofServers(m) && run.matters(m), `Not drawn: messages ${this.peers ? "of clients, and those " : ""}without effect.`, 0.6],
       [(m) => ofServers(m) && run.matters(m) && (m.to === focus || m.from === focus), `Drawn: only messages of ${focus} with an effect.`, 1],
-      [(m) => ofServers(m) && isLost(m), "Not drawn: messages that arrive.", 1],
+      [(m) => ofServers(m) && isLost(m), `Not drawn: messages ${this.peers ? "of clients, and those " : ""}that arrive.`, 1],
     ].map(([keep, text, share]) => [all.filter(keep), text, share]).find(([list, , share]) => list.length <= most * share && (list.length > 0 || all.length === 0)) ||
       [[], "Too many messages to draw."];
     if (picked?.message && all.includes(picked.message)) shown.push(picked.message);
@@ -238,13 +242,17 @@ class Diagram {
       const answer = contradicts && o.end <= to && run.answerTo(o);
       const server = contradicts && o.end <= to && this.lanes.get(answer?.proc ?? o.server);
       if (server) this.paths.add("answers", `M${left + wide} ${top}L${this.x(answer?.at ?? o.end)} ${server.y}` + (answer ? "m-3 0a3 3 0 1 0 6 0a3 3 0 1 0 -6 0" : ""));
+      if (server) this.used.set("answers", "its response");
+      if (server && o === run.wrong) {
+        this.sign(RANK.violation, "sign violation", "\u2716", [[this.x(answer?.at ?? o.end), server.y + 8]]);
+        this.used.set("\u2716", "wrong response");
+      }
       const inRow = (other) => other.row % lane.rows === o.row % lane.rows;
       const next = all.slice(i + 1, i + 20).find(inRow);
       const letters = Math.floor((this.x(next ? next.at : to) - left - 6) / DIAGRAM.letter);
       const y = top + high / 2 + 3.7;
       if (contradicts) {
-        const text = clipped(inShort(o) + (o.server ? ", from " + o.server : ""), 60);
-        const words = `${name}: ${text}`;
+        const words = `${o === run.wrong ? "wrong: " : ""}${nameOf(o)} ${briefly(o)}${o.server ? ", from " + o.server : ""}`;
         const x = Math.max(0, Math.min(left + 6, this.x(to) - words.length * DIAGRAM.boldLetter));
         this.labelAt(RANK.contradicts, "operation-text contradicts", marked.map((_, line) => [x, lane.top - 4 - DIAGRAM.caption * line]), words);
       } else if (letters >= 6 && lane.bar > DIAGRAM.thin && !quiet) this.label("operation-text", left + 3, y, clipped(inShort(o), Math.min(letters, 60)));
@@ -260,7 +268,7 @@ class Diagram {
       this.paths.add("moment", `M${x - r} ${y}a${r} ${r} 0 1 0 ${2 * r} 0a${r} ${r} 0 1 0 ${-2 * r} 0`);
       this.used.set("moment", "event");
     } else {
-      const [sign, text] = { fault: ["\u25bc", "fault"], violation: ["\u2716", "broken rule"], situation: ["\u25cb", "rare situation"] }[moment.look];
+      const [sign, text] = { fault: ["\u25bc", "fault"], violation: ["\u2716", "broken rule"], "other-rule": ["\u00d7", "other broken rule"], situation: ["\u25cb", "rare situation"] }[moment.look];
       this.sign(RANK[moment.look] ?? RANK.sign, "sign " + moment.look, sign, [[x, y + (moment.look === "violation" ? 8 : 5)]]);
       this.used.set(sign, text);
     }
@@ -292,8 +300,20 @@ function periods(list = [], from, to, lookOf) {
   return found;
 }
 
+// nameOf returns "c2#4". The values that built-in clients write are such names.
+function nameOf(operation) {
+  return `${operation.client}#${operation.number}`;
+}
+
 // inShort returns an operation and its outcome. The beginning of a long object of JSON would say nothing.
 function inShort({ what, outcome, answer }) {
   if (outcome === "completed" && answer.startsWith('{"') && answer.length > 40) return what;
   return outcome === "completed" ? `${what} \u2192 ${answer}` : `${what} \u2192 ?`;
+}
+
+// briefly is inShort for a label. Of a long response it keeps the end, where a list has its newest values.
+function briefly(o) {
+  const [most, what] = [48, clipped(o.what, 48)];
+  const isLong = o.outcome === "completed" && o.answer.length > most && inShort(o) !== o.what;
+  return inShort({ ...o, what, answer: isLong ? `${o.answer.slice(0, most / 4)}\u2026${o.answer.slice(-most * 0.75)}` : o.answer });
 }

@@ -61,14 +61,15 @@ class LatencyPlot {
       this.paths.add("elected", `M${this.x(at)} 2V${height}`);
       this.label("leader-text", Math.min(this.x(at) + 2, width - LATENCY.nameWidth), 10, "\u2605" + clipped(proc, 5));
     }
-    const outage = run.longestOutage();
+    const [outage, served] = [run.longestOutage(), run.firstResponse()];
     if (outage) this.paths.add("outage", `M${this.x(outage.from)} ${LATENCY.top + 3}v-6H${this.x(outage.to)}v6`);
     const outcomes = Object.keys(OUTCOMES).map((look) => this.drawPoints(look));
     this.labels.place();
     this.picture.replaceChildren(this.title, ...shades, ...this.paths.elements(), ...this.texts, this.now);
     $("outcomes").replaceChildren(...legend(...outcomes, faults.length && ["in-fault", "fault"],
       run.elections.length && [html("b", { class: "leader-text" }, "\u2605"), "new leader"],
-      outage && ["outage", html("button", { onclick: () => this.jump(outage.from) }, "longest outage: " + seconds(outage.length, 3))]));
+      outage && ["outage", html("button", { onclick: () => this.jump(outage.from) }, "longest outage: " + seconds(outage.length, 3))],
+      served < Infinity && served > (outage?.length ?? 0) && [html("span"), `first response at ${seconds(served, 3)}`])); // the start is no outage
   }
 
   // placePoints draws a logarithmic axis that fits all latencies, and gives each point its place.

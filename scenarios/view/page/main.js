@@ -5,7 +5,10 @@
 const start = JSON.parse($("start").textContent);
 const plays = $("record").textContent !== "";
 
-let original = new Run({}); // the run of the case
+const INTRODUCTION = `This is a real Raft cluster in virtual time. Press Play, and watch clients write.
+Then click the leader and crash it, or click a client and type its next operation.`;
+
+let original = Object.assign(new Run(start.request), { fails: start.broken }); // the run of the case
 let changed = null; // the run of the changed case, or null
 let changes = []; // { line, text }
 let before = [[], null]; // changes and changed before the last change, in case it is a mistake
@@ -14,9 +17,14 @@ let stretch = null; // of time in the diagrams: { from, span, held }
 let picked = null; // { server }, { client, operation } or { message }
 let keyEvent = null; // of the cause: the one that the reader has gone to last
 let playing = false;
+let moved = false; // the reader has chosen a time since the shown run began
+let linked = null; // what the address asks for, until the shown run is complete
+let problem = ""; // replaces the verdict: why there is no run
+let doubt = ""; // why the page does not show what the reader or the address has asked for
 let panes = [];
 let scheduled = false;
 let simulator = null;
+let stories = [];
 
 const whatIf = new WhatIf(addChange);
 const [eventList, lineList] = [new List($("happens"), jump), new List($("printed"), jump)];
@@ -26,79 +34,79 @@ const sizes = new ResizeObserver(() => redraw());
 // shown is the run whose events are listed.
 const shown = () => changed || original;
 
-function say(text, bad) {
-  $("verdict").textContent = $("verdict").title = text;
-  $("verdict").className = bad ? "bad" : "";
-}
-
-// nameRule names the harm and the broken rule beside the title. kept says that a changed run breaks none.
-function nameRule(broken, kept = false) {
-  $("harm").hidden = !broken;
-  $("harm").textContent = $("harm").title = clipped(broken?.harm ?? "", LIST.letters);
-  $("rule").hidden = !broken && !kept;
-  $("rule").className = kept ? "kept" : "";
-  $("rule").textContent = $("rule").title = broken ? "\u2716 " + broken.signature : kept ? "\u2714 No rule is broken" : "";
-  if (broken?.promise) $("rule").title += "\n" + broken.promise;
-}
-
-// headingOf returns the first line above one of two runs.
-function headingOf(run) {
-  const outcome = !run.done ? "" : run.done.broken.length ? ": the run breaks a rule" : run.done.verdict === "pass" ? ": the run passes" : ": the run is undecided";
-  return `${run === changed ? "Changed" : "As it was"}${outcome}.\n`;
+function complain(text) {
+  problem = text;
+  $("loading").firstChild.hidden = true;
+  redraw();
 }
 
 // open makes the run of a request, and shows it alone.
-function open(request, introduction) {
+function open(request) {
   original = new Run(request);
   original.fails = request === start.request && start.broken;
-  [changed, changes, picked, time, stretch, playing] = [null, [], null, 0, null, false];
-  $("newcomers").hidden = !introduction;
-  if (typeof introduction === "string") $("newcomers").replaceChildren(...introduction.trim().split(/\n\n+/).map((text) => html("p", {}, text)));
-  nameRule(original.fails);
-  say(plays ? "The page reads the record." : "The simulator begins the run.");
+  [changed, changes, picked, keyEvent, time, stretch] = [null, [], null, null, 0, null];
+  [playing, moved, linked, problem, doubt] = [false, false, null, "", ""];
+  const story = stories.find((s) => s.name === request.scenario)?.text;
+  $("newcomers").hidden = !story && !(start.playground && request === start.request);
+  $("newcomers").replaceChildren(...(story || INTRODUCTION).trim().split(/\n\n+/).map((text) => html("p", {}, text)));
   buildPanes();
   follow(original, "run", { ...request, fails: !!original.fails });
 }
 
-// follow asks for a run, and fills it with the answers.
+// follow asks for a run, and fills it with the answers, until the page discards that run.
 function follow(run, topic, request) {
-  simulator.ask(topic, request, (message) => {
+  run.id = simulator.ask(topic, request, (message) => {
+    if (run !== original && run !== changed) return;
     if (message.error) refuse(run, message.error);
     if (message.again) run.clear();
-    if (message.part) {
-      run.add(message.part);
-      if (!plays) say(`The simulator has come to ${seconds(run.now, 1)} of the run.`);
-    }
+    if (message.part) run.add(message.part);
     if (message.why) run.explain(message.why);
-    if (message.done) {
-      run.finish(message.done);
-      conclude(run);
-      if (run === original) showFirst(run);
-    }
+    if (message.done) run.finish(message.done);
+    if (message.done && run === shown()) conclude(run);
     redraw();
   });
 }
 
+// refuse says why a case cannot run. After a change, the page goes back to the run before it.
 function refuse(run, error) {
-  say(error, true);
-  $("loading").firstChild.hidden = true;
-  if (run !== changed) return;
-  whatIf.mistake = error; // in what was typed: there it can be mended
+  if (run !== changed) {
+    complain(error);
+    return;
+  }
+  doubt = "The changed case cannot run: " + error;
+  whatIf.mistake = error; // in what was typed: there it can be corrected
   [changes, changed] = before;
   buildPanes();
+  if (linked && shown().done) conclude(shown());
+}
+
+// conclude chooses the time and the selection when the shown run is complete. It keeps a time that the reader has chosen.
+function conclude(run) {
+  const news = before[1] ? run.done.new : run.done.differs; // what the last of several changes has changed
+  if (!moved && !playing) {
+    if (run === original || linked) showFirst(run);
+    else if (news >= 0) jump(news);
+    if (linked?.time >= 0) jump(linked.time);
+  }
+  picked = run.find(picked ? namesOf(picked) : linked?.names ?? {});
+  if (linked?.digest && linked.digest !== run.done.digest) {
+    doubt ||= `This is not the run of the link, which has the digest ${linked.digest}. The page was written anew, or a part of the link is missing.`;
+  }
+  linked = null;
 }
 
 // showFirst goes to the time that the page shows first: where the answers stopped, where the run broke, or its first election.
+// A calm cluster opens when it serves its clients.
 function showFirst(run) {
+  const served = run.request.servers && run.commits.find((c) => c.at > run.firstResponse());
   if (run.why?.stopped) jump(run.why.stopped);
   else if (run.done.broken.length > 0) showBroken(run);
-  else if (run.request.servers && run.commits.length > 2) goTo(run.commits[2].at);
-  else goTo(run.elections[0]?.at ?? run.done.wholeFrom);
+  else jump((served || run.elections[0])?.at ?? run.done.wholeFrom);
 }
 
 function showBroken(run) {
   jump(run.done.broken[0].at);
-  if (run.contradicting().length > 0) stretch = causeStretch(run);
+  stretch = run.contradicting.length > 0 && !$("span").value ? causeStretch(run) : null;
 }
 
 // showKeyEvent goes to an event of the cause, with the state of its server and the violation in the picture.
@@ -106,68 +114,34 @@ function showKeyEvent(e) {
   const run = shown();
   keyEvent = e;
   jump(e.at);
-  $("span").value = "";
-  stretch = causeStretch(run, e.at);
+  stretch = $("span").value ? null : causeStretch(run, e.at);
   const name = e.procs?.length === 1 ? e.procs[0] : "";
   const operation = run.operations.get(name)?.find((o) => o.events.includes(e.number));
   picked = operation ? { client: name, operation } : run.state(name, e.at) ? { server: name } : picked;
   if (PHONE.matches) $("panes").scrollIntoView();
 }
 
-function conclude(run) {
-  const d = run.done;
-  const [b] = d.broken;
-  $("title").textContent = (start.playground && original.request.servers ? "Raft, " + original.request.servers + " servers" : d.title) + (run === changed ? ", changed" : "");
-  $("figures").textContent = `digest ${d.digest}, ${d.steps} steps, ${seconds(d.end)} of virtual time`;
-  document.body.dataset.digest = d.digest;
-  $("save").disabled = $("link").disabled = false;
-  $("linked").hidden = true;
-  $("broke").hidden = !b;
-  $("election").hidden = run.elections.length === 0;
-  $("notice").hidden = !d.dropped;
-  $("notice").textContent = `The run is too long for its record, which leaves out ${d.dropped} events. It has all events from ${seconds(d.wholeFrom, 3)} to ${seconds(d.wholeUntil, 3)}.`;
-  nameRule(b, run === changed && d.verdict === "pass");
-  const sentence = (line) => line[0].toUpperCase() + line.slice(1) + ".";
-  const violation = b && clipped(violationInWords(run, b), LIST.letters);
-  let text = b ? `${b.proc || "The run"} ${run.roles.get(b.proc) === "client" ? "shows a broken rule" : "broke a rule"} at ${seconds(b.at)}${violation ? ": " + violation : "."}`
-    : d.verdict === "pass" ? ["No rule is broken.", ...(d.notJudged ?? []).map(sentence)].join(" ") : "Undecided: " + d.undecided;
-  if (run.why?.stopped) text = `The responses stopped at ${seconds(run.why.stopped)}. ${text}`;
-  if (b?.cause) text = `${b.cause} ${text}`;
-  if (run === changed) {
-    text = (d.differs < 0 ? "The changes change nothing. " : `The runs differ from ${seconds(d.differs)} on. `) + text;
-    const news = before[1] ? d.new : d.differs; // what the last of several changes has changed
-    if (news >= 0) jump(news - 1);
-  }
-  say(text);
-  if (run === original && start.digest && run.request === start.request && start.digest !== d.digest) {
-    say(`This page has another digest (${d.digest}) than the command line (${start.digest}): the program was built from other source code, or is not deterministic.`, true);
-  }
-}
-
-// violationInWords says what has happened. If the headline says the same, it adds the rule.
-function violationInWords(run, { signature, harm, detail, promise }) {
-  const named = run.contradicting().sort((a, b) => a.at - b.at).map((o) => `${o.client} ${clipped(inShort(o), 60)}`);
-  if (signature === "LIN/not-linearizable" && named.length > 0) return "no order of the operations explains " + named.join("; ");
-  return promise && harm.endsWith(detail) ? `${detail}. The rule: ${promise}` : detail;
-}
-
+// addChange replaces the change of the same subject. Faults that the reader adds have no number yet, and so never share one.
 function addChange(line, text) {
-  runChanges([...changes.filter((c) => c.line.includes("#?") || c.line.split(" = ")[0] !== line.split(" = ")[0]), { line, text }]);
+  const subjectOf = (other) => (other.includes("#?") ? other : other.split(" = ")[0]);
+  runChanges([...changes.filter((c) => subjectOf(c.line) !== subjectOf(line)), { line, text }]);
 }
 
 function runChanges(wanted) {
   if (!changed || changed.done) before = [changes, changed];
-  [changes, playing, whatIf.mistake] = [wanted, false, ""];
+  [changes, keyEvent, whatIf.mistake] = [wanted, null, ""];
+  [playing, moved, linked, problem, doubt] = [false, false, null, "", ""];
   changed = changes.length ? new Run(original.request) : null;
-  if (changed) changed.roles = new Map(original.roles);
   buildPanes();
   if (!changed) {
-    conclude(original);
+    picked = original.find(namesOf(picked));
+    goTo(time);
     return;
   }
+  changed.roles = new Map(original.roles);
   $("newcomers").hidden = true;
-  say("The changed case runs.");
-  follow(changed, "change", { ...original.request, changes: changes.map((c) => c.line), compare: true, fails: original.done?.broken.length > 0 });
+  const fails = !!original.fails || original.done?.broken.length > 0;
+  follow(changed, "change", { ...original.request, changes: changes.map((c) => c.line), first: original.id, last: before[1]?.id, fails });
 }
 
 // buildPanes makes the pictures of each run: its servers, and its diagram below them.
@@ -184,19 +158,22 @@ function buildPanes() {
 function pick(what, byKeyboard) {
   [picked, playing, whatIf.mistake] = [what, false, ""];
   draw();
-  if (byKeyboard) $("picked").querySelector(".offer :is(button, input, select)")?.focus();
+  if (byKeyboard) ($("picked").querySelector(".offer :is(button, input, select)") ?? $("picked").querySelector(".close")).focus();
 }
 
-// leavePicked lets go of what was picked. The keyboard returns to its server or client.
+// leavePicked lets go of what was picked. If the keyboard was in its details, it returns to that server, client or message.
 function leavePicked() {
-  const name = picked?.server || picked?.client;
+  const name = picked?.server || picked?.client || picked?.message.key;
+  const hadFocus = $("picked").contains(document.activeElement);
   picked = null;
   draw();
-  [...$("panes").querySelectorAll("[data-name]")].find((element) => element.dataset.name === name)?.focus({ preventScroll: true });
+  const origin = [...document.querySelectorAll("[data-name]")].find((element) => element.dataset.name === name && element.checkVisibility());
+  if (hadFocus) (origin ?? $("whatif").firstElementChild).focus({ preventScroll: true });
 }
 
 function goTo(when) {
   time = Math.min(Math.max(0, when), Math.max(shown().now, 1));
+  moved = true;
   redraw();
 }
 
@@ -207,6 +184,7 @@ function jump(when) {
 }
 
 function redraw() {
+  drawHeader(); // at once, because its buttons must fit the shown run
   if (scheduled) return;
   scheduled = true;
   requestAnimationFrame((now) => {
@@ -248,6 +226,9 @@ function moveStretch(width) {
 
 function draw() {
   const run = shown();
+  drawHeader();
+  writeAddress();
+  $("linked").hidden ||= $("linked").firstChild.href !== addressOfView();
   // A failure is not shown before its run is complete: the beginning looks calm.
   const waits = !original.done && (original.fails || original.now === 0);
   document.body.classList.toggle("waits", !!waits);
@@ -285,37 +266,50 @@ function drawSide(run) {
     refill($("picked"), html("div", { class: "bar" }, html("h2", {}, heading), close), ...details, plays || playing ? "" : whatIf.offer(picked, run, time));
   }
   if ($("whatif").open && !playing) {
-    whatIf.disturbances(run, time);
-    whatIf.underWay(run, time, picked, pick);
+    if (!plays) whatIf.disturbances(run, time);
+    whatIf.messages(run, time, picked, pick);
   }
   $("changes").hidden = changes.length === 0;
-  if (outdated($("changes"), changes)) {
-    refill($("changes"), html("h2", {}, "Changes"), ...changes.map((c) => html("p", { class: "bar" }, html("span", {}, c.text),
-      html("button", { onclick: () => runChanges(changes.filter((other) => other !== c)), "aria-label": "take back: " + c.text }, "Take back"))));
-  }
+  if (outdated($("changes"), changes, run.done)) drawChanges();
   drawWhy(run, time, keyEvent, showKeyEvent);
-  if (outdated($("jump"), run.done)) buildJumps(run);
+  if (outdated($("jump"), run.done, PHONE.matches)) buildJumps(run);
+  if (Number($("jump").value) !== time) $("jump").selectedIndex = 0; // until then, the keys go on from the chosen entry
 }
 
+// openAddress shows what the address asks for, or else the run of the page itself.
 async function openAddress() {
-  const linked = await caseInAddress().catch(() => null);
-  if (linked === null) open(start.request, "The link is corrupted: a part of it is missing. Copy the whole link. Here is the run of the page itself.");
-  else open(linked ? { file: linked, name: "the link" } : start.request, start.playground && !linked);
-  simulator.ask("menu", { menu: true }, (message) => { if (message.menu) buildMenu(message.menu); });
+  const view = await viewInAddress().catch(() => null);
+  const mistake = !view ? "a part of it is missing" : view.request !== start.request && (await simulator.call({ ...view.request, check: true })).error;
+  open(mistake ? start.request : view.request);
+  if (mistake) {
+    doubt = `The link is corrupted: ${mistake}. Copy the whole link. Here is the run of the page itself.`;
+    return;
+  }
+  $("span").selectedIndex = Math.max(0, [...$("span").options].findIndex((option) => option.value === view.zoom));
+  if (view.changes.length > 0 && !plays) runChanges(view.changes);
+  linked = view;
 }
 
-if (start.broken) document.title += " " + start.broken.signature;
-if (typeof DecompressionStream === "undefined") {
-  say("This page needs a newer browser: one from 2023 or later.", true);
-} else if (plays) {
-  simulator = new Player();
-  $("whatif").hidden = $("link").hidden = true;
-  $("more").textContent = "Keys";
-  $("missing").hidden = !start.missing;
-  $("missing").textContent = `No "what if?": ${start.missing}.`;
-  open(start.request, false);
-} else {
-  simulator = new Simulator((problem) => say(problem, true));
+async function begin() {
+  simulator = plays ? new Player() : new Simulator(complain);
+  redraw();
+  if (!plays) {
+    const { menu } = await simulator.call({ menu: true });
+    stories = menu.stories;
+    buildMenu(menu);
+  }
   addEventListener("hashchange", openAddress);
   openAddress();
 }
+
+if (start.broken) document.title += " " + start.broken.signature;
+$("latency").open = PHONE.matches || innerHeight >= (start.broken ? TALL_WINDOW : LOW_WINDOW); // the diagram needs the room first
+if (plays) {
+  $("whatif").firstElementChild.textContent = "Messages";
+  for (const element of $("whatif").querySelectorAll(".changing")) element.hidden = true;
+  $("more").textContent = "Keys";
+  $("missing").hidden = !start.missing;
+  $("missing").textContent = `No "what if?": ${start.missing}.`;
+}
+if (typeof DecompressionStream === "undefined") complain("This page needs a newer browser: one from 2023 or later.");
+else begin();

@@ -39,7 +39,7 @@ function drawOverview(run) {
     drawn.add(Math.round(x(fault.at)));
   }
   if (run.done?.broken.length) text("row-name", 0, 13, "cause");
-  for (const o of run.contradicting()) block("operation contradicts", o.at, o.end, 5, 8);
+  for (const o of run.contradicting) block("operation contradicts", o.at, o.end, 5, 8);
   for (const b of run.done?.broken.slice(0, 1) || []) paths.add("breaks", `M${x(b.at)} 0V52`);
   const badges = badgeGroups((run.why?.key || []).map((e) => x(e.at))).map(({ middle, half, text }) => svg("g", { class: "badge" },
     svg("rect", { x: middle - half, y: 1.5, width: 2 * half, height: 15, rx: 7.5 }), svg("text", { x: middle, y: 13 }, text)));

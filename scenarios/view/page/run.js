@@ -45,6 +45,8 @@ class Run {
     this.commits = []; // each time at which more was committed than ever before
     this.hasLogs = false; // of entries
     this.done = this.why = this.outage = null;
+    this.contradicting = []; // the operations that the explanation names
+    this.wrong = undefined; // the one of them with the wrong response
     this.past = new Set(); // steps in the causal past of the violation
     this.contradicted = new Set(); // numbers of events
   }
@@ -117,7 +119,7 @@ class Run {
       if (!this.roles.has(e.proc)) this.roles.set(e.proc, "client");
     } else if (pending.has(number)) {
       const operation = pending.get(number);
-      Object.assign(operation, { end: e.at, outcome: e.values.failed ? "failed" : e.kind, answer: asText(e.values.answer), server: asText(e.values.server) });
+      Object.assign(operation, { end: e.at, step: e.step, outcome: e.values.failed ? "failed" : e.kind, answer: asText(e.values.answer), server: asText(e.values.server) });
       operation.events.push(e.number);
       pending.delete(number);
     }
@@ -142,7 +144,12 @@ class Run {
   explain(why) {
     this.why = { ...why, key: why.key || [] };
     this.past = new Set(why.steps);
-    this.contradicted = new Set(why.contradicts);
+    const all = [...this.operations.values()].flat();
+    this.contradicting = all.filter((o) => why.operations?.includes(nameOf(o)));
+    this.wrong = this.contradicting.find((o) => nameOf(o) === why.wrong);
+    for (const o of this.contradicting) o.server ||= this.answerTo(o)?.proc ?? "";
+    const ofOperations = new Set(all.flatMap((o) => o.events));
+    this.contradicted = new Set([...asList(why.contradicts).filter((number) => !ofOperations.has(number)), ...this.contradicting.flatMap((o) => o.events)]);
   }
 
   // order makes the list of events. It has one row for all that a process does in one step. There can be
@@ -153,10 +160,12 @@ class Run {
     const listed = few ? this.struck : this.struck.filter((s) => !s.values.message);
     this.moments = [];
     for (const e of [...this.told, ...listed].sort((a, b) => a.number - b.number)) {
-      const look = e.kind === "fault" || e.kind === "situation" || e.kind === "violation" ? e.kind : "event";
+      const isOtherRule = e.kind === "violation" && this.done && e.values.rule !== this.done.broken[0]?.signature;
+      const look = isOtherRule ? "other-rule" : e.kind === "fault" || e.kind === "situation" || e.kind === "violation" ? e.kind : "event";
       const [last, marked] = [this.moments.at(-1), this.contradicted.has(e.number)];
-      const text = look === "violation" && e.text.startsWith(e.proc + " ") ? e.text.slice(e.proc.length + 1) : e.text; // the row names the process
-      if (look === "violation" && last?.look === look && last.at === e.at && last.proc === e.proc && last.text === text) continue;
+      const what = e.kind === "violation" && e.text.startsWith(e.proc + " ") ? e.text.slice(e.proc.length + 1) : e.text; // the row names the process
+      const text = isOtherRule ? `breaks another rule, ${asText(e.values.rule)}: ${what}` : what;
+      if (e.kind === "violation" && last?.look === look && last.at === e.at && last.proc === e.proc && last.text === text) continue;
       if (look === "event" && last?.look === look && last.at === e.at && last.proc === e.proc && last.step === e.step) {
         last.text += "; " + e.text;
         last.marked ||= marked;
@@ -199,21 +208,32 @@ class Run {
     return this.outage?.length > 0 && !isCutOff ? this.outage : null;
   }
 
-  // contradicting returns the operations that the violation names.
-  contradicting() {
-    return this.contradicted.size === 0 ? [] : [...this.operations.values()].flat().filter((o) => this.contradicts(o));
+  // firstResponse returns when the first operation has succeeded, or Infinity.
+  firstResponse() {
+    return [...this.operations.values()].flat().reduce((first, o) => (o.outcome === "completed" && o.end > o.at ? Math.min(first, o.end) : first), Infinity);
   }
 
   contradicts(operation) {
-    return operation.events.some((number) => this.contradicted.has(number));
+    return this.contradicting.includes(operation);
   }
 
-  // answerTo returns the event in which a server answers a completed operation, or undefined.
+  // answerTo returns the event in which a server answers a completed operation, or undefined. After a retry, several
+  // servers can answer. Then the one counts whose message has arrived.
   answerTo(o) {
     if (o.outcome !== "completed") return undefined;
     const handled = this.told.filter((e) => e.kind === "handled" && e.at <= o.end && asText(e.values.client) === o.client &&
       asText(e.values.number) === o.number && (!o.server || e.proc === o.server));
-    return handled.findLast((e) => e.values.does === "answers") || handled.at(-1);
+    const answers = handled.filter((e) => e.values.does === "answers");
+    const sender = this.between(o.end, o.end).find((m) => m.to === o.client && m.step === o.step)?.from;
+    return answers.findLast((e) => e.proc === sender) || answers.at(-1) || handled.at(-1);
+  }
+
+  // find returns the selection with these names, or null: see namesOf. A change of the run can move a message.
+  find({ server, client, operation, message, sent }) {
+    if (this.roles.has(server)) return { server };
+    if (this.roles.has(client)) return { client, operation: this.operations.get(client)?.find((o) => o.number === operation) };
+    const [nearest] = this.messages.filter((m) => m.key === message).sort((a, b) => Math.abs(a.sent - sent) - Math.abs(b.sent - sent));
+    return nearest ? { message: nearest } : null;
   }
 
   // operation returns the last operation that a client has begun by a time, or undefined.

@@ -23,7 +23,7 @@ class Servers {
 
   draw(run, time, picked, prefix) {
     const names = run.named("server");
-    const row = PHONE.matches ? 58 : names.length > 7 ? 35 : names.length > 5 ? 38 : 44;
+    const row = PHONE.matches ? 58 : names.length > 7 || innerHeight < TALL_WINDOW ? 35 : names.length > 5 ? 38 : 44;
     if (outdated(this.element, run.hasLogs, row, names.length)) {
       this.element.classList.toggle("plain", !run.hasLogs);
       this.element.style.setProperty("--row", row + "px");
@@ -49,22 +49,31 @@ class Servers {
 
   card(element, run, name, time, leader, isPicked) {
     const s = run.state(name, time);
-    const broke = !!run.done?.broken.some((b) => b.proc === name && b.at <= time);
+    const blame = blameOf(run, name, time);
     const [members, cuts] = [membersOf(s), run.cuts(name, time)];
     const differs = otherMembers(s, leader) && s.status !== "gone" && s.status !== "spare";
     const apart = [...new Set([...cuts.to, ...cuts.from])].filter((other) => run.roles.get(other) === "server");
-    const flag = broke ? "\u2716" + (PHONE.matches || conditionOf(run, s, time).length > 12 ? "" : " broke a rule") : apart.length ? "cut from " + apart.join(" ") : time - run.syncsSince(name, time) > SLOW_DISK ? "slow disk" : "";
+    const flag = blame ? "\u2716" + (PHONE.matches || conditionOf(run, s, time).length > 12 ? "" : " " + blame) : apart.length ? "cut from " + apart.join(" ") : time - run.syncsSince(name, time) > SLOW_DISK ? "slow disk" : "";
     const [condition, term] = [conditionOf(run, s, time), s?.role && s.term !== undefined || s?.term ? "term " + s.term : ""];
     const second = members || (run.hasLogs || condition === s?.text ? "" : otherValues(s));
-    const look = `server ${lookOf(s)}` + (broke ? " broken" : "") + (isPicked ? " picked" : "");
+    const look = `server ${lookOf(s)}` + (blame ? " broken" : "") + (isPicked ? " picked" : "");
     const kind = asText(run.states.get(name)?.[0].values.kind); // also before its first start
     if (!outdated(element, look, kind, condition, term, flag, second, differs)) return;
+    const isNewlyBlamed = blame && !element.classList.contains("broken");
     element.className = look;
     element.title = [name, kind, condition, term, flag, second, differs ? `${leader.proc}, the leader, has other members` : ""].filter(Boolean).join("; ");
     element.replaceChildren(
       html("div", {}, html("b", {}, name), kind && html("span", { class: "kind" }, kind), html("span", { class: "condition" }, condition), html("span", { class: "flag" }, flag), html("span", { class: "term" }, term)),
       html("div", { class: differs ? "members differs" : "members" }, (differs ? "\u2260 " : "") + second));
+    if (isNewlyBlamed && !PHONE.matches) element.scrollIntoView({ block: "nearest" });
   }
+}
+
+// blameOf says what a server has done to the rule that names the run, or returns "". Other rules may be known, and do not count.
+function blameOf(run, name, time) {
+  const b = run.done?.broken[0];
+  if (!b || time < b.at) return "";
+  return run.wrong?.server === name ? "wrong response" : b.proc === name ? "broke a rule" : "";
 }
 
 // conditionOf says in a few words what a server does.

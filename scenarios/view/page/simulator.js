@@ -30,16 +30,21 @@ class Simulator {
     compiler.postMessage(text("simulator").trim());
   }
 
-  // ask sends a request. answer gets each message about it. Later requests end the interest in
+  // ask sends a request, and returns its ID. answer gets each message about it. Later requests end the interest in
   // earlier ones with the same topic.
-  async ask(topic, request, answer) {
+  ask(topic, request, answer) {
     const id = ++this.last;
     for (const [old, handler] of this.waiting) if (handler.topic === topic) this.waiting.delete(old);
     const handler = (message) => answer(message);
     handler.topic = topic;
     this.waiting.set(id, handler);
-    await this.ready;
-    this.worker.postMessage(JSON.stringify({ ...request, id }));
+    this.ready.then(() => this.worker.postMessage(JSON.stringify({ ...request, id })));
+    return id;
+  }
+
+  // call is ask for a request with one answer.
+  call(request) {
+    return new Promise((resolve) => this.ask("call", request, resolve));
   }
 }
 
@@ -52,5 +57,9 @@ class Player {
     } catch (problem) {
       answer({ error: "The page cannot play its record: " + problem.message });
     }
+  }
+
+  call() {
+    return { error: "it names a run that this page does not have" };
   }
 }

@@ -2,6 +2,7 @@
 "use strict";
 
 const LENGTHS = [["100ms", "100 ms"], ["300ms", "300 ms"], ["1s", "1 s"], ["3s", "3 s"]];
+const LONGEST_DELAY = 60000; // milliseconds
 
 class WhatIf {
   constructor(change) {
@@ -19,11 +20,16 @@ class WhatIf {
   }
 
   message(m) {
-    const delay = html("input", { type: "number", min: "1", max: "60000", value: this.delay, "aria-label": "milliseconds", oninput: (e) => { this.delay = e.target.value; } });
+    const delay = html("input", { type: "number", min: "1", max: LONGEST_DELAY, required: true, value: this.delay, "aria-label": "milliseconds", oninput: (e) => { this.delay = e.target.value; } });
+    const delayIt = () => {
+      if (delay.checkValidity()) this.change(`late ${m.key} = ${delay.valueAsNumber}ms`, `${words(m)} takes ${delay.valueAsNumber} ms longer`);
+      else this.mistake = `The delay must be a whole number of milliseconds, from 1 to ${LONGEST_DELAY}.`;
+      redraw();
+    };
     return [
       html("button", { onclick: () => this.change(`lost ${m.key} = yes`, words(m) + " is lost") }, "Lose it"),
       html("button", { onclick: () => this.change(`doubled ${m.key} = 5ms`, words(m) + " arrives twice") }, "Deliver it twice"),
-      html("button", { onclick: () => this.change(`late ${m.key} = ${Math.max(1, Math.round(this.delay))}ms`, `${words(m)} takes ${this.delay} ms longer`) }, "Delay it"),
+      html("button", { onclick: delayIt }, "Delay it"),
       html("label", {}, "by ", delay, " ms"),
     ];
   }
@@ -79,19 +85,41 @@ class WhatIf {
     const near = run.struck.slice(Math.max(0, at - 4), at + 4);
     if (!outdated($("struck"), ...near)) return;
     refill($("struck"), ...near.map((s) => html("li", {}, `${seconds(s.at)}: ${s.text} `,
-      html("button", { onclick: () => this.change(asText(s.values.line).replace(/ = .*/, " = calm"), "not: " + s.text), "aria-label": "delete: " + s.text }, "Delete"))));
+      html("button", { onclick: () => this.change(asText(s.values.line).replace(/ = .*/, " = calm"), `deleted at ${seconds(s.at)}: ${s.text}`), "aria-label": "delete: " + s.text }, "Delete"))));
     if (near.length === 0) $("struck").replaceChildren(html("li", {}, "none"));
   }
 
-  // underWay lists some messages. Those that matter come first.
-  underWay(run, time, picked, pick) {
-    const all = run.underWay(time).sort((a, b) => run.matters(b) - run.matters(a));
-    const messages = all.slice(0, 12);
-    if (!outdated($("underway"), picked, all.length, ...messages)) return;
-    refill($("underway"), ...(messages.length ? messages.map((m) =>
-      html("button", { onclick: () => pick({ message: m }, true), "aria-pressed": String(picked?.message === m) }, words(m))) : ["no message"]),
-    all.length > messages.length ? ` and ${all.length - messages.length} more` : "");
+  // messages lists the messages that are under way, and then the nearest ones. Those that matter come first.
+  messages(run, time, picked, pick) {
+    const [reach, most] = [1e9, 12];
+    const away = (m) => Math.max(0, m.sent - time, time - m.end + 1);
+    const near = run.between(time - reach, time + reach).sort((a, b) => away(a) - away(b) || run.matters(b) - run.matters(a)).slice(0, most);
+    if (!outdated($("underway"), picked, ...near)) return;
+    refill($("underway"), ...(near.length ? near.map((m) => html("button", {
+      onclick: () => pick({ message: m }, true), "aria-pressed": String(picked?.message === m), "data-name": m.key,
+    }, `${decimal(m.sent, 3)} ${words(m)}`)) : ["no message"]));
   }
+}
+
+// drawChanges lists the changes of the reader, and the other faults that differ because the run takes another path.
+function drawChanges() {
+  const takeBack = (c) => {
+    if (changes.length === 1 && byKeyboard) $("whatif").firstElementChild.focus(); // the panel goes away
+    runChanges(changes.filter((other) => other !== c));
+  };
+  const list = (faults, words) => (faults.length === 0 ? "" : html("details", {}, html("summary", {}, `${words}: ${faults.length}`),
+    html("ul", {}, ...faults.slice(0, FEW_FAULTS).map((s) => html("li", {}, `${seconds(s.at)}: ${s.text}`)))));
+  refill($("changes"), html("h2", {}, "Changes"),
+    ...changes.map((c) => html("p", { class: "bar" }, html("span", {}, c.text), html("button", { onclick: () => takeBack(c), "aria-label": "take back: " + c.text }, "Take back"))),
+    ...(changed?.done ? [list(faultsOnlyIn(original, changed), "Other faults that the changed run lacks"), list(faultsOnlyIn(changed, original), "Other faults that only the changed run has")] : []));
+}
+
+// faultsOnlyIn returns the faults of a run that another run lacks, without the reader's own changes. Those of single messages come last.
+function faultsOnlyIn(run, other) {
+  const keyOf = (line) => asText(line).split(" = ")[0];
+  const known = new Set(other.struck.map((s) => s.values.line));
+  const own = new Set([...changes.map((c) => c.line), ...(run === changed ? run.done.overrides : [])].map(keyOf));
+  return run.struck.filter((s) => !known.has(s.values.line) && !own.has(keyOf(s.values.line))).sort((a, b) => !!a.values.message - !!b.values.message);
 }
 
 // nextOperation returns the operation that a client begins next after a time, or null. Its number is
