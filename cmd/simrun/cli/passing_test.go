@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -113,7 +114,12 @@ const (
 func TestRareLinesOfTheFirstRun(t *testing.T) {
 	const rare = "skips a block (1 line of this kind here, in 0 passing runs)"
 	cat := withLogs(t, 1, nil)
-	out := says(t, cat, ExitViolation, "-small.seed", loggingCampaign)
+	out := says(t, cat, ExitViolation, "explain: ", loggingCampaign)
+	stored := regexp.MustCompile(`seed-\w+\.seed`).FindString(out)
+	if stored == "" {
+		t.Errorf("the summary names no file of the store:\n%s", out)
+	}
+	says(t, cat, ExitViolation, stored, "report store")
 	out += says(t, cat, ExitPass, "after:", "shrink --time 0 "+loggingFile)
 	out += says(t, cat, ExitPass, rare, "explain "+loggingFile)
 	if strings.Contains(out, "differs from") || strings.Count(out, " here, in ") != 1 {
