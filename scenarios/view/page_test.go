@@ -219,7 +219,7 @@ func TestPlayground(t *testing.T) {
 	c.Open(link[:strings.LastIndex(link, "&change=")], 1280, 800, false)
 	c.Wait("document.body && document.body.dataset.digest")
 	c.Shows("#notice", "This is not the run of the link")
-	c.Run("location.hash = 'scenario=mix'")
+	c.Run("location.hash = 'scenario=mix&seed=1'")
 	c.Wait("!changed && original.done")
 	c.Shows("#notice", `The link is corrupted: unknown scenario "mix"`)
 }

@@ -76,7 +76,8 @@ func (p *pager) countSimilar(c *scenarios.Case, rec *record.Record) error {
 		return err
 	}
 	res.Accept(func(v checker.Violation) bool { return v.Identity() != rec.Findings[0].Identity() })
-	written := campaign.Written{Case: c, Result: res}.Counted(context.Background(), p.cat, campaign.FewSimilar, p.hang)
+	ctx := context.Background()
+	written := campaign.Written{Case: c, Result: res}.Lasting(ctx, p.cat, p.hang).Counted(ctx, p.cat, campaign.FewSimilar, p.hang)
 	text, err := written.Text(p.cat, campaign.Stem(c, res)+".seed", p.hints(c.Scenario))
 	rec.Case = string(scenarios.LogNotesIn(rec.Case).Into(text))
 	return err
