@@ -18,7 +18,7 @@ func TestFileOfAPageConfirmsAFix(t *testing.T) {
 	simrun(t, cli.ExitPass, "init cluster .")
 	correct := must(os.ReadFile("sim/server/main.go"))
 	edit("sim/server/main.go", "check(folder.Sync())", "")
-	simrun(t, cli.ExitViolation, "--cluster . campaign mixed --workers 1 --shrink 0 --stop-at LIN --seeds 7-40")
+	simrun(t, cli.ExitViolation, "--cluster . campaign mixed --workers 1 --shrink 0 --stop-at LIN --seeds 1-40")
 	found := must(filepath.Glob("simrun-out/*.seed"))[0]
 	seed := strings.TrimSuffix(found[strings.LastIndex(found, "-")+1:], ".seed")
 	open := func(arguments string, parts ...string) {

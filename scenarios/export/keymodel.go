@@ -14,7 +14,7 @@ import (
 )
 
 // errNoModel is for a history whose model is not in this program.
-var errNoModel = errors.New("Porcupine's page needs a history of keys, or the seed file of a state machine with a checker.PorcupineModel")
+var errNoModel = errors.New("the page of Porcupine needs a history of keys, or the seed file of a state machine with a checker.PorcupineModel")
 
 // These verbs add a value to those that a key has.
 const toList, toSet = "append", "add"

@@ -71,7 +71,7 @@ func historyAround(wrong *checker.Account, all []*checker.Account, own checker.M
 	}
 	source, isPorcupine := own.(interface{ Porcupine() porcupine.Model })
 	if !isPorcupine {
-		return nil, fmt.Errorf("Porcupine cannot draw the model %s: make it with checker.PorcupineModel", own.Name())
+		return nil, fmt.Errorf("the model %s is not one of Porcupine: make it with checker.PorcupineModel", own.Name())
 	}
 	h := &history{model: source.Porcupine(), ends: []uint64{cmp.Or(wrong.Return, checker.NoReturn), checker.NoReturn}}
 	for _, a := range all {
@@ -116,7 +116,7 @@ func (h *history) draw(w io.Writer, rec *record.Record, end uint64) error {
 	if result == porcupine.Ok {
 		return ErrLinearizable
 	} else if steps > searchSteps {
-		return fmt.Errorf("Porcupine needs more than %d steps for these %d operations: shrink the seed file first", searchSteps, len(operations))
+		return fmt.Errorf("the search of Porcupine needs more than %d steps for these %d operations: shrink the seed file first", searchSteps, len(operations))
 	}
 	last := slices.MaxFunc(operations, func(a, b porcupine.Operation) int { return cmp.Compare(a.Return, b.Return) })
 	info.AddAnnotations(annotationsOf(rec, last.Return))
