@@ -14,13 +14,15 @@ has_released_manual() {
 # follow_released_pages PATTERN runs the commands of the pages whose names match.
 follow_released_pages() { full_tests ./internal/dev/pagetest -run "^TestCommandsOfThe(Tutorials|Guides)\$/^($1).md\$"; }
 
-# build_released_programs gives each program a module of its own, as its user would. It runs the examples, and the counter's contract.
+# build_released_programs gives each program a module of its own, as its user would. It runs the examples, the counter's contract, and the adapters of cores.
 build_released_programs() (
 	local today=$PWD file folder
 	cd "$RAFTSIM_RELEASED"
 	mkdir "$work"/{linked,starter}
 	cp --parents raft/{front,server}/example*_test.go raft/server/inbox_test.go checker/example*_test.go scenarios/naive/*.go "$work/linked"
 	cp "$today"/go.{mod,sum} "$work/linked"
+	copy_blocking_adapter "$work/linked/blocking"
+	cp -R scenarios/etcdraft "$work"
 	cp -R internal/command/start/sim/{client,server,go.mod.txt} "$work/starter"
 	for file in $(find "$work/starter" -name '*.txt'); do mv "$file" "${file%.txt}"; done
 	cp -R testdata/library scenarios/hosted/hashicorp/node "$work"
@@ -40,7 +42,29 @@ build_released_programs() (
 	done
 	go -C "$work/linked" test -mod=mod -run '^Example' ./raft/... ./checker
 	go -C "$work/counter" test -mod=mod -run Contract .
+	go -C "$work/linked" test -mod=mod ./scenarios/naive ./blocking
+	use_modules_of "$today" "$work/etcdraft"
+	go -C "$work/etcdraft" test -mod=mod -run '^Test(Core|Corpus)$' .
 )
+
+# copy_blocking_adapter FOLDER takes the release's adapter with server.Blocking, and gives it a test that checks and runs it.
+copy_blocking_adapter() {
+	mkdir "$1"
+	sed -e 's/^package scenarios/package blocking/' -e '/"strings"/d' -e 's|internal/dev/testlevel"|scenarios"; "raftsim/scenarios/simtest"|' \
+		-e '/^\/\/ A core that believes/,$d' scenarios/blocking_test.go >"$1/blocking_test.go"
+	cat >>"$1/blocking_test.go" <<-'END'
+		var flags = simtest.Register()
+
+		func TestSeeds(t *testing.T) {
+			servertest.CheckCore(t, newSynchronous(false), server.Abilities{})
+			cat, err := scenarios.NewCatalogue(scenarios.With(newSynchronous(false), server.Abilities{})...)
+			if err != nil {
+				t.Fatal(err)
+			}
+			flags.Seeds(t, cat, "crashes")
+		}
+	END
+}
 
 # use_modules_of REPOSITORY FOLDER lets the module of a folder import raftsim from a repository.
 use_modules_of() {

@@ -21,7 +21,7 @@ func (c *Cluster) judgeChange(n *nodePicture, node uint64, id, parent uint32) {
 		s.before = before
 	}
 	s.early = !c.EarlyChanges && !c.committedInTerm(n, n.leading)
-	if s.before != 0 || s.early {
+	if (s.before != 0 || s.early) && !c.commitsAtOnce(n.conf, node) {
 		c.suspects = append(c.suspects, s)
 	}
 }

@@ -26,6 +26,9 @@ type Cluster struct {
 	// implementation that uses a configuration once its entry is applied, and not as soon as the
 	// entry is in the log.
 	AppliedConfigurations bool
+	// LateCommits is for an implementation that takes a write for durable at once. If it is its own
+	// majority, it commits an entry, and may change its configuration, before that is reported.
+	LateCommits bool
 	// AnyOrder switches off the rules "out-of-order" and "number-skipped". Set it if clients have
 	// no sessions that order their operations.
 	AnyOrder bool

@@ -97,7 +97,7 @@ func (c *Cluster) extend(n *nodePicture, node, first, last uint64) {
 	if len(c.segments) == 0 || c.segments[len(c.segments)-1].term != term {
 		c.segments = append(c.segments, segment{first: first, term: term})
 	}
-	if n.leading != 0 && top.term != n.leading && !c.OldTermCommits {
+	if n.leading != 0 && top.term != n.leading && !c.OldTermCommits && !c.commitsAtOnce(n.conf, node) {
 		// Leader completeness: only log entries from the leader's current term are committed by
 		// counting replicas (§5.4.2, Figure 8).
 		c.reportAgainst(entryOf(last, top.term),

@@ -15,6 +15,8 @@ const (
 		"command, and the batch of entries to apply. For package raft, they are also the entries and bytes of an append and of the unanswered " +
 		"appends, the size of a part of a snapshot, the uncommitted entries and bytes, the bytes of a write, the writes under way, the committed " +
 		"entries and bytes that are handed out, and the retained entries."
+	slowFollowers     = "Unless the core declares FastCatchUp, each step with which a follower catches up counts as progress."
+	onlyIfStrict      = "Another core than the built-in one must declare Strict."
 	onlyWithReforward = "The rule applies with cluster.reforward."
 	onlyFirstEarly    = "A follower must keep only the first append that overtakes another one."
 	onlyInScoreboard  = "Only the hunts for the scoreboard have this rule, because other checkers know the log itself."
@@ -36,21 +38,28 @@ func conditions() map[string]string {
 			"An operator who only waits for a change does not switch it off. " +
 			"If the options switch off pre-vote or check-quorum, one server can disturb the majority for ever. Then the rule applies only while each " +
 			"other server works with the majority, is down, or is cut off from it, and without pre-vote the bound is 24 timeouts longer. " +
-			"The whole rule applies to a core that does not have these two features at all.",
+			"The same holds for a core that does not declare PreVote and CheckQuorum. " + slowFollowers,
+		"LIVE/no-progress":          slowFollowers,
+		"LIVE/no-convergence":       slowFollowers,
+		"LIVE/member-left-behind":   slowFollowers,
+		"LIVE/silent-leader":        "Unless the core declares AsyncWrites, the leader may be silent while it waits for its disk.",
+		"LIVE/leads-without-quorum": "Another core must declare CheckQuorum, and has 4 election timeouts after the last message of a majority.",
+		"LIVE/later-term-ignored":   "Unless the core declares Strict, it may ignore responses of servers outside its configuration.",
+		"LIVE/transfer-not-begun":   onlyIfStrict,
 		"LIVE/leader-without-effect": "All the time, one server leads, has committed an entry of its term, transfers nothing, and reaches a working " +
 			"majority. The client reaches it. No member that works and reaches both of them stores, commits or applies anything, except new entries " +
 			"of the leader. The bound has one attempt_timeout, and two more for each other server. The rule also applies without pre-vote and " +
 			"check-quorum, and between the steps of a change of the membership. The exemption overload applies if, during the wait, a server dropped " +
 			"a request and a server answered a read.",
 		"LIVE/read-without-answer":     "The read comes from a client of the leader, or from a server that asks for a read index. " + whileLeaderWorks,
-		"LIVE/proposal-without-commit": whileLeaderWorks,
+		"LIVE/proposal-without-commit": whileLeaderWorks + " " + slowFollowers,
 		"LIVE/refused-without-need": "A leader that has applied its whole log has neither reason. In package raft, an earlier change is a reason only " +
 			"until it is committed, and a leader accepts each change that its configuration allows.",
 		"LIVE/reply-missing": "A server learns the outcome when it executes the command, finds its session ended, applies another entry in its place, " +
 			"or loads a snapshot with its result. The reply names the latest attempt. A server whose places are all taken may drop a waiting " +
 			"operation, so the checker demands no reply to those that it may have dropped.",
 		"LIVE/message-without-answer": "The responses are due when no write is under way. Other cores have an election timeout more. Package raft also " +
-			"answers parts of snapshots, requests for votes and requests of earlier terms, and its response to a heartbeat does not wait for entries.",
+			"answers parts of snapshots, requests for votes and requests of earlier terms, and its response to a heartbeat does not wait for entries. " + onlyIfStrict,
 		"LIVE/vote-against-leader":       "The rule covers pre-votes too, and applies to a Raft with lease reads.",
 		"LIVE/stepped-down-without-need": "The leader has reached a working majority for 6 election timeouts.",
 		"LIVE/lease-missing":             "The rule applies to a Raft that says whether it has a lease (LeaseHeld).",
@@ -59,10 +68,13 @@ func conditions() map[string]string {
 		"LIVE/stopped-below-limit": judgedLimits + " The requests that a server keeps for the next leader count too. The checker does not see the size " +
 			"of a refused proposal, and assumes the largest command so far.",
 
-		"BOUND/limit-exceeded":        judgedLimits + " The size of a snapshot counts too.",
-		"BOUND/needless-refusal":      onlyFirstEarly,
-		"BOUND/messages-without-need": "The bound is 6 messages for each follower and each heartbeat interval, entry and read. " + whileUndisturbed,
-		"BOUND/entries-sent-again":    "The bound is twice the data of the entries that the follower lacks. " + whileUndisturbed,
+		"BOUND/limit-exceeded":         judgedLimits + " The size of a snapshot counts too.",
+		"BOUND/needless-refusal":       onlyFirstEarly,
+		"BOUND/messages-without-need":  "The bound is 6 messages for each follower and each heartbeat interval, entry and read. " + whileUndisturbed + " " + onlyIfStrict,
+		"BOUND/entries-sent-again":     "The bound is twice the data of the entries that the follower lacks. " + whileUndisturbed + " " + onlyIfStrict,
+		"BOUND/needless-snapshot":      onlyIfStrict,
+		"BOUND/appends-without-answer": onlyIfStrict,
+		"BOUND/repeated-too-often":     onlyIfStrict,
 
 		"ROUTE/request-not-kept":       onlyWithReforward,
 		"ROUTE/forwarded-after-answer": onlyWithReforward,

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"fmt"
 	"slices"
 
 	"raftsim/internal/run/kind"
@@ -48,9 +49,12 @@ func (c *Cluster) Configured(node, index uint64, conf Configuration) {
 	} else if !b.same(at, conf) {
 		// Configuration safety: entries determine configurations, so the same entries make the same
 		// configuration (Figure 3, §6).
+		source := "the first configuration"
+		if id != 0 {
+			source = fmt.Sprintf("the configuration of entry %d", c.entries.nodes[id].index)
+		}
 		c.reportAgainst(c.configurationOf(id),
-			ConfigurationSafety, "config-differs", node, "entry %d makes %s here, elsewhere %s",
-			c.entries.nodes[id].index, b.text(b.add(conf)), b.text(at))
+			ConfigurationSafety, "config-differs", node, "uses the members %s in place of %s, which was %s before", b.text(b.add(conf)), source, b.text(at))
 		at = b.add(conf)
 	}
 	n.use(b, node, at, id)

@@ -87,7 +87,7 @@ func (c *Cluster) judgeVotes(n *nodePicture, node, term uint64) {
 		return
 	}
 	voted := func(voter uint64) bool { return c.votedFor(voter, term, node) }
-	if all, without, lacks := c.lacksQuorum(n, voted); lacks {
+	if all, without, lacks := c.lacksQuorum(n.conf, voted); lacks {
 		c.reportAgainst(voteOf(node, term, node),
 			ElectionSafety, "elected-without-quorum", node, "term %d: elected with the votes of %d of %d voters of %s, without those of %s",
 			term, all-len(without), all, c.configurations.text(n.conf), strings.Join(without, ", "))
@@ -125,17 +125,46 @@ func (c *Cluster) judgeQuorum(n *nodePicture, node, index uint64) {
 	holds := func(voter uint64) bool {
 		return voter < uint64(len(c.nodes)) && c.nodes[voter].known && c.stored(&c.nodes[voter], index, id)
 	}
-	if all, without, lacks := c.lacksQuorum(n, holds); lacks {
+	if all, without, lacks := c.lacksQuorum(n.conf, holds); lacks && !c.wasDecidedEarlier(n, node, index, holds) {
 		c.reportAgainst(entryOf(index, c.entries.nodes[id].term),
 			LeaderCompleteness, "commit-without-quorum", node, "index %d is committed; it is on the disks of %d of %d voters of %s, not on those of %s",
 			index, all-len(without), all, c.configurations.text(n.conf), strings.Join(without, ", "))
 	}
 }
 
-// lacksQuorum finds a half of a node's configuration in which no majority agrees. It returns its size, and the voters that do not agree.
-func (c *Cluster) lacksQuorum(n *nodePicture, agrees func(voter uint64) bool) (all int, without []string, lacks bool) {
+// wasDecidedEarlier reports whether a configuration before that of a node has committed the entry at index. A node
+// may apply a change in the call that commits it. And a single voter commits at once, so it can use later
+// configurations before its disk shows that commitment.
+func (c *Cluster) wasDecidedEarlier(n *nodePicture, node, index uint64, holds func(voter uint64) bool) bool {
+	for id := n.confEntry; uint64(c.entries.nodes[id].index) > n.commit; {
+		change, isInForce := uint64(c.entries.nodes[id].index), id == n.confEntry
+		id = c.entries.nodes[c.entries.nodes[id].parent].configuration()
+		conf, known := c.configurations.of.find(uint64(id), 0)
+		if !known {
+			return false
+		}
+		precedes := index < change || index == change && c.AppliedConfigurations
+		_, _, lacks := c.lacksQuorum(conf, holds)
+		if !lacks && (isInForce && c.AppliedConfigurations || precedes && c.commitsAtOnce(conf, node)) {
+			return true
+		}
+	}
+	return false
+}
+
+// commitsAtOnce reports whether a node is its own majority in a configuration, and its commitments are reported late.
+func (c *Cluster) commitsAtOnce(conf uint32, node uint64) bool {
+	if !c.LateCommits {
+		return false
+	}
+	_, _, lacks := c.lacksQuorum(conf, func(voter uint64) bool { return voter == node })
+	return !lacks
+}
+
+// lacksQuorum finds a half of a configuration in which no majority agrees. It returns its size, and the voters that do not agree.
+func (c *Cluster) lacksQuorum(conf uint32, agrees func(voter uint64) bool) (all int, without []string, lacks bool) {
 	b := &c.configurations
-	m := b.kept[n.conf]
+	m := b.kept[conf]
 	for i, half := range [2]span{m.voters, m.outgoing} {
 		if i == 1 && half.count == 0 {
 			break

@@ -95,3 +95,43 @@ func TestDiskRules(t *testing.T) {
 		}
 	}
 }
+
+// The configuration before that of the leader may have committed an entry, but only if the core says so.
+func TestCommitmentByAnEarlierConfiguration(t *testing.T) {
+	for _, tc := range []struct {
+		name          string
+		applied, late bool
+		before, after []uint64
+		disks         []uint64 // that have the command at index 1, and the change at index 2
+		commit        uint64
+		isWrong       bool
+	}{
+		{"applied in the call that commits it", true, false, []uint64{1, 2, 3}, []uint64{1, 3}, []uint64{1, 2}, 2, false},
+		{"the same with no majority", true, false, []uint64{1, 2, 3}, []uint64{1, 3}, []uint64{1}, 2, true},
+		{"a change in the log is in force", false, true, []uint64{1, 2, 3}, []uint64{1, 3}, []uint64{1, 2}, 2, true},
+		{"also for the entries before it", false, true, []uint64{1, 2, 3}, []uint64{1, 3}, []uint64{1, 2}, 1, true},
+		{"a single voter has committed before its change", false, true, []uint64{1}, []uint64{1, 2}, []uint64{1}, 1, false},
+		{"but not the change", false, true, []uint64{1}, []uint64{1, 2}, []uint64{1}, 2, true},
+		{"and not without its disk", false, true, []uint64{1}, []uint64{1, 2}, nil, 1, true},
+		{"a core that waits for its disk has no such excuse", false, false, []uint64{1}, []uint64{1, 2}, []uint64{1}, 1, true},
+	} {
+		c := &Cluster{WatchDisks: true, EarlyChanges: true, AppliedConfigurations: tc.applied, LateCommits: tc.late}
+		c.Reset(3)
+		c.Configured(1, 0, Configuration{Voters: tc.before})
+		c.Promised(2, 1, 1)
+		c.Elected(1, 1)
+		for node := uint64(1); node <= 2; node++ {
+			c.Appended(node, 1, 1, []byte("x"))
+			c.AppendedConfiguration(node, 2, 1, []byte("change"))
+		}
+		for _, node := range tc.disks {
+			c.Durable(node, 2)
+		}
+		c.Configured(1, 2, Configuration{Voters: tc.after})
+		c.Committed(1, tc.commit)
+		found := c.Findings.All()
+		if isWrong := len(found) > 0; isWrong != tc.isWrong || isWrong && found[0].Signature() != "LC/commit-without-quorum" {
+			t.Errorf("%s: %v", tc.name, found)
+		}
+	}
+}

@@ -34,7 +34,7 @@ const (
 	ExemptShortTimeout
 	ExemptDoubledMessages
 	ExemptChangingOptions
-	ExemptOtherCore
+	ExemptWaitsForDisk
 	ExemptUndecodedDisks
 	ExemptSelectedJudges
 	ExemptExitOnFullDisk
@@ -64,7 +64,7 @@ const (
 )
 
 var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
-	ExemptNoPreVote:        {"no-pre-vote", "progress during a part of the faults", "pre-vote or check-quorum is off"},
+	ExemptNoPreVote:        {"no-pre-vote", "progress during a part of the faults", "pre-vote or check-quorum is off, or the core does not declare it"},
 	ExemptShortFaults:      {"short-faults", "progress during the faults", "they end sooner than a client may wait"},
 	ExemptIdleClients:      {"idle-clients", "progress during a part of the faults", "no client had a command under way, or too few to prove an outage"},
 	ExemptOnlyAfterFaults:  {"only-after-faults", "progress during the faults", "only a cluster.toml with the key progress demands it"},
@@ -75,7 +75,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptSlowLeader:       {"slow-leader", "a missing leader", "the options make links, disks or state machines too slow for heartbeats"},
 	ExemptSlowAnswers:      {"slow-answers", "progress after the faults", "the options make responses slower than clients wait"},
 	ExemptSlowSnapshots:    {"slow-snapshots", "progress after the faults", "a server got parts of a snapshot, which the options make take most of the last phase"},
-	ExemptSlowCatchUp:      {"slow-catch-up", "a server that lags at the end, and progress while the majority needs it", "the options make its link, disk, state machine or flow control slow"},
+	ExemptSlowCatchUp:      {"slow-catch-up", "a server that lags at the end, and progress while the majority needs it", "the options make its link, disk, state machine or flow control slow, or the core does not declare FastCatchUp"},
 	ExemptFewPlaces:        {"few-places", "progress of one client", "other clients took all places at the leader"},
 	ExemptOverload:         {"overload", "progress of one client", "an overloaded server dropped requests and served other clients"},
 	ExemptLostReads:        {"lost-reads", "reads after the faults", "a server was busy, and lost reads may take all places of cluster.max_reads"},
@@ -86,7 +86,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptShortTimeout:     {"short-timeout", "needless step-downs and missing leases", "an election timeout or a lease lasts at most two heartbeats"},
 	ExemptDoubledMessages:  {"doubled-messages", "the number of messages", "the network doubles most of them"},
 	ExemptChangingOptions:  {"changing-options", "entries that one leader holds back", "it has restarted without cluster.parallel_append"},
-	ExemptOtherCore:        {"other-core", "rules that only package raft promises", "the servers have another consensus core"},
+	ExemptWaitsForDisk:     {"waits-for-disk", "the heartbeats of a leader whose disk hangs", "the core does not declare AsyncWrites"},
 	ExemptUndecodedDisks:   {"undecoded-disks", "the bytes on disks", "run.decode_disks is off"},
 	ExemptSelectedJudges:   {"selected-judges", "some rules", "the caller of the run selected checkers with RunOptions.Watch"},
 	ExemptExitOnFullDisk:   {"exit-on-full-disk", "an exit of the program", "its disk had just refused a write"},

@@ -359,7 +359,7 @@ var rules = [...]row{
 	{Liveness, "waiting-misreported", toSend,
 		"A follower of package raft tells its leader whether a client waits there for a commitment; it said the opposite."},
 	{Liveness, "leads-without-quorum", toStepDown,
-		"With check-quorum, a leader of package raft steps down if no majority has answered for an election timeout; it still led (thesis §6.2)."},
+		"With check-quorum, a leader steps down if no majority has answered for an election timeout; it still led (thesis §6.2)."},
 	{Liveness, "leads-without-answers", toStepDown,
 		"With check-quorum, a leader of package raft steps down if entries wait and no append is answered for 4 election timeouts; after 5, it still led."},
 	{Liveness, "stopped-below-limit", toSend,

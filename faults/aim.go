@@ -81,6 +81,7 @@ func (e *Engine) become(aim sim.Key, fault sim.Disturbance) {
 		if voters, _, _ := decodeMembers(fault.Value.N); !e.knobs.survivesDamage(voters) && !e.isOverridden(aim) {
 			return
 		}
+		fault.Value = e.Lacks.fit(fault.Value)
 	}
 	if e.kernel.Fates().EffectListener() != nil {
 		if e.origins == nil {

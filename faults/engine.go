@@ -57,6 +57,8 @@ import (
 // Engine lays out the faults of one run and puts them into effect. The zero value needs Reset. A
 // world forwards the two methods of sim.World to it.
 type Engine struct {
+	Lacks Lacks // set it after Reset
+
 	kernel  *sim.Kernel
 	world   World
 	knobs   Knobs

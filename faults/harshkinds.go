@@ -89,9 +89,9 @@ func harshKindOf(p sim.Purpose) kind {
 		return kind{
 			name: "comeback", doc: "a server leaves this role for this time and returns to it, up to 8 times; meanwhile it may crash, lose power, be paused or be cut off", scope: ofRun, family: memberships,
 			slots: func(k *Knobs) *Slots { return &k.Comeback }, format: func() sim.ValueFormat { return pickFormat{choices: formerRoles(), joint: true} },
-			draw: func(k *Knobs, _ *Population, w *sim.Words) sim.Value {
+			draw: func(k *Knobs, pop *Population, w *sim.Words) sim.Value {
 				at, away := k.begin(w)/3, logBetween(w, k.Timeout/3, 3*k.Timeout)
-				return sim.Value{At: at, For: away, N: encodePick(int64(w.Below(4)%3), w.Below(picksMax), drawJoint(w))}
+				return sim.Value{At: at, For: away, N: encodePick(int64(w.Below(4)%3), w.Below(picksMax), drawJoint(w) && !pop.Lacks.Joint)}
 			},
 			plot: (*Engine).comeback, first: comebackOrdinal,
 		}

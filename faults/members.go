@@ -36,6 +36,20 @@ const (
 	learnerShift = serversMax
 )
 
+// Lacks names the forms of a change that the servers do not have. Drawn faults leave them out, so that their lines
+// say what happens.
+type Lacks struct{ Learners, Joint bool }
+
+// fit removes these forms from a value of members.
+func (l Lacks) fit(v sim.Value) sim.Value {
+	voters, learners, joint := decodeMembers(v.N)
+	if l.Learners {
+		learners = 0
+	}
+	v.N = MembersValue(0, voters, learners, joint && !l.Joint).N
+	return v
+}
+
 func decodeMembers(n int64) (voters, learners Side, joint bool) {
 	return Side(n) & serverBits, Side(n>>learnerShift) & serverBits, n&jointBit != 0
 }
@@ -135,14 +149,14 @@ func drawMembers(k *Knobs, pop *Population, w *sim.Words) sim.Value {
 	if !k.survivesDamage(m.voters) {
 		return sim.Value{}
 	}
-	return MembersValue(at, m.voters, m.learners, joint || c == changeSwap)
+	return pop.Lacks.fit(MembersValue(at, m.voters, m.learners, joint || c == changeSwap))
 }
 
 // drawAimMembers draws a change of the membership that will be in force when it strikes.
-func drawAimMembers(k *Knobs, _ *Population, w *sim.Words) sim.Value {
+func drawAimMembers(k *Knobs, pop *Population, w *sim.Words) sim.Value {
 	v := sim.Value{At: k.begin(w)}
 	c, pick := drawChange(w), w.Below(picksMax)
-	v.N, v.For = encodePick(int64(c), pick, drawJoint(w)), k.waitTime(w)
+	v.N, v.For = encodePick(int64(c), pick, drawJoint(w) && !pop.Lacks.Joint), k.waitTime(w)
 	return v
 }
 

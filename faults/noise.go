@@ -7,6 +7,7 @@ import "raftsim/sim"
 type Population struct {
 	Present Side // servers and clients of the run; 0: all possible ones
 	Spares  Side // the servers that are not members at the beginning
+	Lacks   Lacks
 	// By moment: multiplies the chance of hazards (nil, or beyond the end: 1).
 	MomentWeights []uint32
 }

@@ -103,3 +103,9 @@ func encodedConfStateSize(c *ConfState) int {
 	}
 	return size
 }
+
+// Change returns the change of the membership in an entry. ok is false if the entry has none.
+func (e *Entry) Change() (c ConfChange, ok bool) {
+	ok = e.Type == EntryConfChange && DecodeConfChange(e.Data, &c) == nil
+	return c, ok
+}

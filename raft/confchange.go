@@ -149,6 +149,9 @@ func sorted(ids []uint64) []uint64 {
 	return ids
 }
 
+// After returns the configuration that a change makes of this one. The error is a *ConfChangeError.
+func (s *ConfState) After(c *ConfChange) (ConfState, error) { return applyConfChange(s, c) }
+
 // applyConfChange returns the configuration after the change c of s. The error is a
 // *ConfChangeError.
 func applyConfChange(s *ConfState, c *ConfChange) (ConfState, error) {

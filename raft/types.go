@@ -289,6 +289,9 @@ type InitialState struct {
 	// entries in the log may change it. It is empty on a server that joins. Such a server abstains
 	// from elections until its log contains a configuration.
 	ConfState ConfState
+	// FirstVoters are the voters with which the cluster began. Only the simulator knows them, and
+	// package raft does not need them.
+	FirstVoters []uint64
 	// JoinedAfter is only for a server that joins. It is the index of an entry at which a committed
 	// configuration did not have this id. No later configuration, committed or not, had the id
 	// before the server got its empty disk. It is 0 for an id that was never used.
@@ -355,6 +358,9 @@ type Ready struct {
 	// Raft.SnapshotPinned). The host may delete them, except for the newest snapshot. They alone do
 	// not cause a Ready: they wait for the next one.
 	Unpinned []uint64
+	// WantsSnapshot asks the host for a new snapshot, because a follower cannot use the newest one.
+	// Package raft never sets it.
+	WantsSnapshot bool
 }
 
 // Status is a server's view of itself.

@@ -97,7 +97,7 @@ func TestWithoutAbilities(t *testing.T) {
 			untried |= res.Untried
 		}
 	}
-	want := world.UntriedReadIndex | world.UntriedLeases | world.UntriedTransfers | world.UntriedSnapshots | world.UntriedChanges
+	want := world.UntriedReadIndex | world.UntriedTransfers | world.UntriedSnapshots | world.UntriedChanges
 	if untried&want != want {
 		t.Errorf("left out: %v, want at least %v", untried.Names(), want.Names())
 	}

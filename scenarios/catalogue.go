@@ -118,7 +118,7 @@ func NewCatalogue(scenarios ...Scenario) (*Catalogue, error) {
 	keys := optionKeys()
 	for i := range c.scenarios {
 		s := &c.scenarios[i]
-		s.coreType = corename.OfMade(s.sampleCore)
+		s.coreType = corename.OfMade(s.sampleType)
 		if s.Name == "" || s.Make == nil {
 			return nil, fmt.Errorf("scenario %d %q: needs a name and Make", i+1, s.Name)
 		}

@@ -120,7 +120,7 @@ func TestDeadRafts(t *testing.T) {
 			if d.name != "never-reads" {
 				res.Accept(func(checker.Violation) bool { return true })
 			}
-			if res.Verdict == Pass || !res.Exemptions.Has(checker.ExemptOtherCore) {
+			if res.Verdict == Pass {
 				t.Errorf("%s, %s: %v after %d known violations, with exemptions %s", d.name, what, res.Verdict, len(res.Known), exemptionNames(res.Exemptions))
 			}
 		}

@@ -111,10 +111,10 @@ func TestRunsNameTheirExemptions(t *testing.T) {
 	}
 }
 
-// TestDeadRafts uses other-core, TestRunsEndAtAViolation uses selected-judges, and package world uses lost-reads and
+// TestRunsEndAtAViolation uses selected-judges, and package world uses waits-for-disk, lost-reads and
 // changing-options. The module scenarios/hosted tests the exemptions of its judges.
 func TestEachExemptionOfRaftHasARun(t *testing.T) {
-	named := []string{"other-core", "selected-judges", "lost-reads", "changing-options"}
+	named := []string{"waits-for-disk", "selected-judges", "lost-reads", "changing-options"}
 	for _, tc := range exemptRuns {
 		if !tc.long {
 			named = append(named, strings.Fields(tc.want)...)

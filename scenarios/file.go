@@ -32,6 +32,8 @@ type SeedFile struct {
 	Expect Expect // Verdict is Unstated if the file has no section expect
 	// Core names the Raft core of the case. Catalogue.FormatSeedFile sets it. Older files and those of other protocols have none.
 	Core string
+	// Undeclared has the promises beyond the paper that this core did not make: see server.Abilities. Catalogue.FormatSeedFile sets it.
+	Undeclared []string
 }
 
 // Expect is the recorded result of a case.
@@ -174,6 +176,7 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 	if f.Expect.Verdict == Unstated { // such a file has no section expect
 		head = append(appendTests(failing.appendTo(nil, "\n"), f.Expect.Tests), head...)
 	}
+	head = append(comment{name: undeclaredComment, value: strings.Join(f.Undeclared, " ")}.appendTo(nil, "\n"), head...)
 	head = append(comment{name: coreComment, value: f.Core}.appendTo(seedflags.Append(nil, flags), "\n"), head...)
 	var overrides []byte
 	for _, d := range c.Overrides {

@@ -69,7 +69,7 @@ func (c *Catalogue) FormatSeedFile(f *SeedFile) ([]byte, error) {
 		return nil, err
 	}
 	named := *f
-	named.Core = s.core()
+	named.Core, named.Undeclared = s.core(), s.Undeclared()
 	return named.format(v, keys, stated(s.protocol()).Flags)
 }
 

@@ -69,7 +69,7 @@ func (o *Options) validateWorkload() error {
 	case w.RetryDelay < 0 || w.RetryDelay > w.AttemptTimeout:
 		return bad("workload.retry_delay", "%v: must be 0s to attempt_timeout (%v)", w.RetryDelay, w.AttemptTimeout)
 	case w.OperationTimeout > liveness/4:
-		return bad("workload.operation_timeout", "%v: must be at most a quarter of the liveness phase, which is %v", w.OperationTimeout, liveness)
+		return bad("workload.operation_timeout", "%v: must be at most a quarter of the liveness phase, which is %v (run.liveness_timeouts times cluster.election_timeout): set it to %v or less", w.OperationTimeout, liveness, liveness/4)
 	}
 	if err := w.validateWeights(); err != nil {
 		return err

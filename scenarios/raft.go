@@ -1,6 +1,8 @@
 package scenarios
 
 import (
+	"cmp"
+
 	"raftsim/checker"
 	"raftsim/scenarios/watch"
 	"raftsim/scenarios/workload"
@@ -57,7 +59,7 @@ type raftWorld struct {
 
 // Run implements World.
 func (r *raftWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
-	c.NewCore, c.Abilities, c.Session = r.scenario.NewCore, r.scenario.Abilities, r.session
+	c.NewCore, c.Abilities, c.Session = r.scenario.NewCore, cmp.Or(c.Abilities, r.scenario.Abilities), r.session
 	o, err := r.world.Run(v, c)
 	if err == nil && c.Watch != (watch.Selection{}) {
 		o.Exemptions.Add(checker.ExemptSelectedJudges)

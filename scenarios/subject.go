@@ -18,6 +18,9 @@ import (
 // coreComment begins the line of case.toml that names the core.
 const coreComment = "# core:"
 
+// undeclaredComment begins the line with SeedFile.Undeclared.
+const undeclaredComment = "# undeclared:"
+
 // These are the names of cores without a package.
 const builtinCore, unnamedCore = "built-in", "own"
 
@@ -43,10 +46,22 @@ func (s *Scenario) typeOfCore() string {
 	return s.coreType()
 }
 
-// sampleCore makes a core that never runs.
-func (s *Scenario) sampleCore() (server.Core, error) {
+// Undeclared returns the promises beyond the paper that the core of the scenario does not make.
+func (s *Scenario) Undeclared() []string {
+	if s.Abilities == nil {
+		return nil
+	}
+	return s.Abilities.Undeclared()
+}
+
+// sampleType names the type of the cores, or that of their adapters. It makes a core that never runs.
+func (s *Scenario) sampleType() (string, error) {
 	cfg := raft.Config{ID: 1, ElectionTimeout: time.Second, HeartbeatInterval: time.Second / 10}
-	return s.NewCore(cfg.WithDefaults(), 0, raft.InitialState{ConfState: raft.ConfState{Voters: []uint64{1, 2, 3}}, Incarnation: 1})
+	core, err := s.NewCore(cfg.WithDefaults(), 0, raft.InitialState{ConfState: raft.ConfState{Voters: []uint64{1, 2, 3}}, Incarnation: 1})
+	if driven, ok := core.(server.Driven); ok {
+		return corename.OfType(driven.Adapter()), err
+	}
+	return corename.OfType(core), err
 }
 
 // Tested returns the subject and the promises of a scenario, for replays and stores. identity is that of a finding, or "".
@@ -58,14 +73,20 @@ func (s *Scenario) Tested(identity string) *evidence.Tested {
 	for _, name := range namesOf(s.core()) {
 		t.AddSubject(name)
 	}
+	for _, name := range s.Undeclared() {
+		t.AddPromise(evidence.Rules{"LIVE/", "BOUND/"}, "Abilities."+name, -1)
+	}
 	return t
 }
 
-// checkCore refuses the file of another core. It sets f.Core.
+// checkCore refuses the file of another core. It sets f.Core and f.Undeclared.
 func (p *fileParser) checkCore(s *Scenario, f *SeedFile) error {
 	at := p.first[sectionCase] - 1
 	for line := range strings.Lines(p.text[sectionCase]) {
 		at++
+		if names, ok := strings.CutPrefix(strings.TrimSpace(line), undeclaredComment); ok {
+			f.Undeclared = strings.Fields(names)
+		}
 		name, isCore := strings.CutPrefix(strings.TrimSpace(line), coreComment)
 		if !isCore || s.core() == "" {
 			continue

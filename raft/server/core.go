@@ -3,7 +3,7 @@ package server
 import "raftsim/raft"
 
 // Core is a consensus implementation, as a function of its state, its input and the local time.
-// *raft.Raft is one. An adapter makes another library a Core, with the help of Basic and Timer. now
+// *raft.Raft is one, and [Drive] makes one of another Raft. now
 // is local monotonic time in nanoseconds.
 //
 // The data of entries never changes. Everything else in a Ready belongs to the core again at the

@@ -58,13 +58,17 @@ func (t *Timer) Observe(now int64, m *raft.Message, st *raft.Status) {
 	if redraw {
 		t.draw()
 	}
-	hears := m != nil && m.From == st.Lead && m.Term == st.Term && (m.Type == raft.MsgApp || m.Type == raft.MsgHeartbeat || m.Type == raft.MsgSnap)
+	hears := m != nil && m.From == st.Lead && m.Term == st.Term && isFromLeader(m)
 	if hears {
 		t.heard = t.now
 	}
 	if hears || votes || became {
 		t.restart()
 	}
+}
+
+func isFromLeader(m *raft.Message) bool {
+	return m.Type == raft.MsgApp || m.Type == raft.MsgHeartbeat || m.Type == raft.MsgSnap
 }
 
 func (t *Timer) draw() { t.timeout = int64(t.cfg.DrawTimeout(t.term)) }

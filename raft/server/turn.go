@@ -36,6 +36,12 @@ func (s *Server) turn() {
 		if len(rd.Reads) > 0 {
 			s.readable(rd.Reads)
 		}
+		if rd.WantsSnapshot {
+			_ = s.force() // after a refusal, the core asks again
+		}
+		if s.phase != phaseRunning {
+			return
+		}
 		s.reforward(st)
 		s.closeGaps()
 		if !s.compact(st.FirstIndex) {

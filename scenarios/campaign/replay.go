@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -185,6 +186,13 @@ func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenar
 		r.doubt = doubt
 	} else if !unstated && r.Outcome == PassesNow && !shrink.Reseeds(cat, f.Case.Scenario) {
 		r.doubt = r.allIdle()
+	}
+	if res.Verdict != scenarios.Violation && f.Expect.Verdict == scenarios.Violation {
+		lapsed, err := lapsedRule(cat, f, o.Stop, hang)
+		if err != nil {
+			return nil, err
+		}
+		r.doubt = cmp.Or(lapsed, r.doubt)
 	}
 	if r.doubt != "" {
 		r.Outcome = Undecided

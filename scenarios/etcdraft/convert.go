@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	etcd "go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 
 	"raftsim/raft"
@@ -12,7 +13,12 @@ import (
 // transfer is what etcd writes into a request for votes that the leader itself asked for.
 const transfer = "CampaignTransfer"
 
-// kinds pairs the messages that travel. Snapshots do so in pieces (snapshots.go), and proposals stay within a server.
+var roles = [...]raft.Role{
+	etcd.StateFollower: raft.StateFollower, etcd.StateCandidate: raft.StateCandidate,
+	etcd.StateLeader: raft.StateLeader, etcd.StatePreCandidate: raft.StatePreCandidate,
+}
+
+// kinds pairs the messages that travel. Proposals stay within a server.
 var kinds = [...]struct {
 	ours raft.MessageType
 	etcd raftpb.MessageType
@@ -21,7 +27,7 @@ var kinds = [...]struct {
 	{raft.MsgHeartbeat, raftpb.MsgHeartbeat}, {raft.MsgHeartbeatResp, raftpb.MsgHeartbeatResp},
 	{raft.MsgVote, raftpb.MsgVote}, {raft.MsgVoteResp, raftpb.MsgVoteResp},
 	{raft.MsgPreVote, raftpb.MsgPreVote}, {raft.MsgPreVoteResp, raftpb.MsgPreVoteResp},
-	{raft.MsgTimeoutNow, raftpb.MsgTimeoutNow},
+	{raft.MsgTimeoutNow, raftpb.MsgTimeoutNow}, {raft.MsgSnap, raftpb.MsgSnap},
 	{raft.MsgReadIndex, raftpb.MsgReadIndex}, {raft.MsgReadIndexResp, raftpb.MsgReadIndexResp},
 }
 

@@ -69,6 +69,7 @@ func Abilities() server.Abilities {
 	return server.Abilities{
 		ReadIndex: true, Transfer: true, Snapshots: true, SingleChanges: true, JointChanges: true, Learners: true,
 		AppliedConfigurations: true, EarlyChanges: true,
+		PreVote: true, CheckQuorum: true, FastCatchUp: true, AsyncWrites: true, Strict: true,
 	}
 }
 
@@ -101,16 +102,20 @@ func NewCore(cfg raft.Config, now int64, initial raft.InitialState) (server.Core
 	c.snapshots.last = initial.Snapshot
 	must(c.store.SetHardState(&raftpb.HardState{Term: &hs.Term, Vote: &hs.Vote, Commit: &hs.Commit}))
 	var err error
-	c.raw, err = etcd.NewRawNode(&etcd.Config{
-		ID: cfg.ID, Storage: c.store, Applied: initial.Applied, AsyncStorageWrites: true,
+	c.raw, err = etcd.NewRawNode(newConfig(cfg, c.store, initial.Applied, true))
+	return c, err
+}
+
+func newConfig(cfg raft.Config, store *storage, applied uint64, async bool) *etcd.Config {
+	return &etcd.Config{
+		ID: cfg.ID, Storage: store, Applied: applied, AsyncStorageWrites: async,
 		ElectionTick: max(2, int(cfg.ElectionTimeout/cfg.HeartbeatInterval)), HeartbeatTick: 1,
 		MaxSizePerMsg: uint64(cfg.MaxBytesPerMessage), MaxInflightMsgs: cfg.MaxInflight,
 		MaxInflightBytes:          uint64(max(cfg.MaxInflightBytes, cfg.MaxBytesPerMessage)),
 		MaxUncommittedEntriesSize: uint64(cfg.MaxUncommittedBytes), MaxCommittedSizePerReady: uint64(cfg.MaxCommittedBytes),
 		CheckQuorum: !cfg.DisableCheckQuorum, PreVote: !cfg.DisablePreVote, Logger: silent{},
 		StepDownOnRemoval: true, // without it, a group is stuck when its leader is removed
-	})
-	return c, err
+	}
 }
 
 // observe updates the timer after an event. m is the message that was handled, or nil for other
@@ -337,10 +342,6 @@ func (c *Core) Applied(now int64, index uint64) {
 // Status implements server.Core.
 func (c *Core) Status() raft.Status {
 	st := c.raw.BasicStatus()
-	roles := [...]raft.Role{
-		etcd.StateFollower: raft.StateFollower, etcd.StateCandidate: raft.StateCandidate,
-		etcd.StateLeader: raft.StateLeader, etcd.StatePreCandidate: raft.StatePreCandidate,
-	}
 	first, _ := c.store.FirstIndex()
 	return raft.Status{
 		Transferee: st.LeadTransferee, ConfIndex: c.members.now.index, Learner: !c.members.now.state.IsVoter(c.cfg.ID),

@@ -15,6 +15,7 @@ import (
 const (
 	linesMax  = 400
 	extrasMax = 400
+	drivenMax = 150 // for the adapter of a server.Driver, without the translation that both share
 )
 
 // extras are what elections and replication do without.
@@ -30,7 +31,7 @@ func TestAdapterIsSmall(t *testing.T) {
 	}
 	total, more := 0, 0
 	for _, name := range append(files, "simrun/main.go") {
-		if strings.HasSuffix(name, "_test.go") || slices.Contains(plainLoop, name) {
+		if strings.HasSuffix(name, "_test.go") || slices.Contains(plainLoop, name) || name == "rawnode.go" {
 			continue
 		}
 		n := codeLines(t, name)
@@ -43,6 +44,9 @@ func TestAdapterIsSmall(t *testing.T) {
 	}
 	if total < 100 || total > linesMax {
 		t.Errorf("the adapter has %d lines of code, want up to %d", total, linesMax)
+	}
+	if driven := codeLines(t, "rawnode.go"); driven > drivenMax {
+		t.Errorf("rawnode.go has %d lines of code, want up to %d", driven, drivenMax)
 	}
 	if more > extrasMax {
 		t.Errorf("the extras have %d lines of code, want up to %d", more, extrasMax)

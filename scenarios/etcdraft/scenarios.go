@@ -8,7 +8,7 @@ import (
 	"raftsim/scenarios"
 )
 
-// Scenarios returns the built-in scenarios with Core, and the scenario bare. Its cores leave out three
+// Scenarios returns the built-in scenarios with Core, the scenario rawnode, and the scenario bare. Its cores leave out three
 // precautions that etcd's documentation does not ask for: see Core.Step, Core.ProposeConfChange and
 // Core.pieceArrived.
 //
@@ -17,14 +17,14 @@ import (
 func Scenarios() []scenarios.Scenario {
 	list := scenarios.With(NewCore, Abilities())
 	like := []string{"mixed", "membership"}
+	inTurn := func(seed uint64) *scenarios.Case {
+		i := slices.IndexFunc(list, func(s scenarios.Scenario) bool { return s.Name == like[seed%2] })
+		return list[i].Make(seed)
+	}
 	return append(list, scenarios.Scenario{
 		Name: "bare", Doc: "mixed and membership in turn, with fewer precautions of the adapter", ByName: true,
-		NewCore: newBareCore, Abilities: new(Abilities()),
-		Make: func(seed uint64) *scenarios.Case {
-			i := slices.IndexFunc(list, func(s scenarios.Scenario) bool { return s.Name == like[seed%2] })
-			return list[i].Make(seed)
-		},
-	})
+		NewCore: newBareCore, Abilities: new(Abilities()), Make: inTurn,
+	}, rawNodeScenario(inTurn))
 }
 
 func newBareCore(cfg raft.Config, now int64, initial raft.InitialState) (server.Core, error) {

@@ -4,8 +4,7 @@ package main
 
 import (
 	"raftsim/cmd/simrun/cli"
-	"raftsim/raft/server"
 	"raftsim/scenarios"
 )
 
-func main() { cli.Run(scenarios.With(newCore, server.Abilities{})...) }
+func main() { cli.Run(scenarios.With(newCore, can)...) }

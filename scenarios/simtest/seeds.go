@@ -5,6 +5,8 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"go/build"
+	"path"
 	"path/filepath"
 	"runtime/debug"
 	"slices"
@@ -298,13 +300,14 @@ func heading(c *scenarios.Case, res *scenarios.Result) string {
 // realServers is the protocol of the scenarios of package servers.
 type realServers interface{ ArgumentsAnywhere() []string }
 
-// hints returns the commands that can run a scenario: its test, and also simrun if the scenario is
-// built in or has real servers. Those get absolute paths, because go test may have been called in another folder.
+// hints returns the commands that can run a scenario: its test, and simrun if the scenario is
+// built in or has real servers, or else the user's own command. Real servers get absolute paths, because go test may have been called in another folder.
 func hints(cat *scenarios.Catalogue, scenario, test string) campaign.Hints {
 	h := campaign.Hints{Test: test}
 	if cat.IsBuiltin(scenario) {
 		h.Program = "simrun"
 	} else if s, err := cat.Lookup(scenario); err == nil {
+		h.Program = ownCommand()
 		if cluster, ok := s.Protocol.(realServers); ok {
 			h.Program, h.Call = "simrun", "simrun"
 			for _, argument := range cluster.ArgumentsAnywhere() {
@@ -364,6 +367,9 @@ func replay(t testing.TB, cat *scenarios.Catalogue, file, test string, named boo
 		h.Test = ""
 	}
 	list := h.File(file)
+	if explain := h.Small(file); len(explain) > 0 && r.Result.Verdict == scenarios.Violation {
+		list = append(list, explain[0])
+	}
 	if !named {
 		list = append(list, campaign.Command{What: "go test", Line: test})
 	}
@@ -389,15 +395,30 @@ func commands(list []campaign.Command) string {
 	return strings.TrimRight(b.String(), "\n")
 }
 
-// goTest returns the command that runs one test of the current package. Below the root of the module it has the
-// import path, which works in each folder.
-func goTest(name string) string {
-	pkg := "."
-	if _, rel, ok := module(); ok && rel != "./." {
-		pkg = rel
-		if info, ok := debug.ReadBuildInfo(); ok && info.Main.Path != "" {
-			pkg = info.Main.Path + strings.TrimPrefix(rel, ".")
+// goTest returns the command that runs one test of the current package.
+func goTest(name string) string { return "go test " + packageAt(".") + " -run '" + name + "$'" }
+
+// packageAt returns a name for the package in a folder. Below the root of the module it is the import path, which
+// works in each folder.
+func packageAt(folder string) string {
+	_, rel, ok := module()
+	if rel = path.Join(rel, folder); !ok || rel == "." {
+		return "."
+	}
+	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Path != "" {
+		return info.Main.Path + "/" + rel
+	}
+	return "./" + rel
+}
+
+// ownCommand returns the user's form of simrun, if that is the package under test or one just below it. Otherwise it returns "".
+func ownCommand() string {
+	below, _ := filepath.Glob("*") // the pattern is valid
+	for _, folder := range append([]string{"."}, below...) {
+		pkg, err := build.ImportDir(folder, 0)
+		if err == nil && pkg.IsCommand() && slices.Contains(pkg.Imports, "raftsim/cmd/simrun/cli") {
+			return "go run " + packageAt(folder)
 		}
 	}
-	return "go test " + pkg + " -run '" + name + "$'"
+	return ""
 }

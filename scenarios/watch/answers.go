@@ -10,7 +10,7 @@ import (
 // This file judges whether a server answers other servers (paper Figure 2). An answer may wait for the
 // disk, and one answer may stand for several messages. So it is missing when no write is under way.
 //
-// Every core owes answers to the appends and heartbeats of its leader, and has an election timeout for
+// A core with Abilities.Strict owes answers to the appends and heartbeats of its leader, and has an election timeout for
 // them. Package raft answers at once. It also answers parts of snapshots, requests for votes, questions
 // for a read index that it cannot take, and requests of earlier terms.
 
@@ -112,7 +112,7 @@ func (n *Server) accountAnswer(m *raft.Message) {
 		return
 	}
 	st := n.freshStatus()
-	if !n.owesAnswer(m, st) {
+	if !n.watcher.config.Abilities.Strict || !n.owesAnswer(m, st) {
 		return
 	}
 	if a.ownCore && m.Type == raft.MsgHeartbeat && l.durable == st.Term && !a.installing && !st.Replacing {

@@ -44,6 +44,7 @@
 //   - beliefs.go, claims.go, claimedanswers.go and claimedreplies.go compare with the truth what servers
 //     believe and tell. outcomes.go and handovers.go judge what an operator gets.
 //   - restarts.go judges whether a server respects what it may have promised before a restart.
+//   - undeclared.go has what depends on the promises of a core that go beyond the paper.
 //   - periodic.go checks what a cluster must do without being asked.
 //   - deadlines.go checks what must be true after the faults, conclude.go what remains at the end.
 //

@@ -38,7 +38,6 @@ func (w *Watcher) exemptByOptions(decodeDisks bool) {
 	w.exempt(checker.ExemptLossyLinks, c.LossyLinks)
 	w.exempt(checker.ExemptWorkTakesTime, c.Costs)
 	w.exempt(checker.ExemptShortTimeout, !w.timeoutOutlastsHeartbeats() || c.Raft.LeaseReads && !w.leasesOutlastHeartbeats())
-	w.exempt(checker.ExemptOtherCore, !c.OwnCore)
 	w.exempt(checker.ExemptUndecodedDisks, !decodeDisks)
 }
 
@@ -57,7 +56,8 @@ func (w *Watcher) excusesByCatchUp(since sim.Time) bool {
 
 // excusesWait reports whether a client may still wait for an answer after the faults.
 func (w *Watcher) excusesWait(cl Client) bool {
-	return w.excusesByLoss() || w.exempt(checker.ExemptSlowAnswers, w.config.Slowness.Answers) || w.excusesBySnapshot() ||
+	stillSearches := w.isLeaderHardToFind() && slices.ContainsFunc(w.clients, Client.Wrote)
+	return w.excusesByLoss() || w.exempt(checker.ExemptSlowAnswers, w.config.Slowness.Answers || stillSearches) || w.excusesBySnapshot() ||
 		w.exempt(checker.ExemptFewPlaces, w.outOfLuck(cl)) || w.excusesByOverload()
 }
 
@@ -86,12 +86,13 @@ func (w *Watcher) excusesSilentServer() bool {
 func (n *Server) lackedPlaces() bool { return n.fullAt > sim.Time(n.watcher.config.Window) }
 
 // excusesLongWait reports whether a client that has reached a working quorum since a time may be without
-// an answer during the faults. In the first two cases, commands of other clients take effect.
+// an answer during the faults. In the first three cases, commands of other clients take effect.
 func (w *Watcher) excusesLongWait(quorum faults.Side, since sim.Time) bool {
 	now, served := w.run.Now(), w.progress.served
 	half := now.Sub(since) / 2 // of the wait
 	return w.exempt(checker.ExemptOverload, now.Sub(served) <= half && w.shedWithin(half)) ||
 		w.exempt(checker.ExemptLossyForwarding, now.Sub(served) <= raft.StalledTimeouts*w.config.Raft.ElectionTimeout && w.forwardsAreLost(quorum, since)) ||
+		w.exempt(checker.ExemptSlowInFaults, now.Sub(served) <= half && w.isLeaderHardToFind()) ||
 		w.excusesByCatchUp(since) || w.excusesByLoss()
 }
 

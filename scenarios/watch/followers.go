@@ -41,7 +41,9 @@ type follower struct {
 	// reached is the last entry that was sent before the newest heartbeat. It is 0 if the follower has
 	// answered an append since.
 	reached  uint64
-	lastRead uint64 // the highest name of its reads that the leader has confirmed
+	lastRead uint64   // the highest name of its reads that the leader has confirmed
+	searched uint64   // see noteSearch; 0 for none
+	heardAt  sim.Time // when its last message arrived
 }
 
 // refusedAppend is an append that a follower refused, and that the leader has not gone back from.
@@ -101,6 +103,7 @@ func (n *Server) followerAnswered(m *raft.Message) {
 		return
 	}
 	f := &n.followers[m.From-1]
+	f.heardAt = n.watcher.run.Now()
 	n.roundAnswered(f, m)
 	f.round = max(f.round, m.Round)
 	if f.epoch != m.Epoch {
@@ -117,6 +120,7 @@ func (n *Server) followerAnswered(m *raft.Message) {
 		}
 	case m.Type != raft.MsgAppResp:
 	case !m.Reject:
+		n.noteAcknowledgement(f, m)
 		f.acked, f.reached, f.refusal = max(f.acked, m.Index), 0, refusedAppend{}
 		f.asked = f.asked && m.Index < f.last
 	default:
@@ -174,9 +178,10 @@ func (n *Server) judgeReplication(m *raft.Message) {
 				"n%d leads term %d and takes n%d for a new member since entry %d. It was a member all the time, and the leader knew it since entry %d",
 				n.id, m.Term, m.To, m.Epoch, f.epoch))
 		}
-		*f = follower{epoch: m.Epoch, answered: f.answered, round: f.round, lastRead: f.lastRead}
+		*f = follower{epoch: m.Epoch, heardAt: f.heardAt, answered: f.answered, round: f.round, lastRead: f.lastRead}
 	}
 	f.known = true
+	n.noteSearch(f, m)
 	if d := &n.duty; d.to == m.To {
 		d.append = false
 		if d.lacks && m.Type == raft.MsgApp && m.Index > d.has && n.watcher.config.OwnCore {
@@ -315,7 +320,7 @@ func (n *Server) maxWaiting() int {
 // because the leader begins with an append after its last entry (paper §5.3). Other cores may begin
 // elsewhere.
 func (n *Server) judgeSnapshotNeeded(f *follower, m *raft.Message) {
-	if !n.watcher.config.Compacts {
+	if !n.watcher.config.Limited {
 		return
 	}
 	before := n.status.FirstIndex - 1

@@ -47,6 +47,9 @@ func (n *Server) readyReceived(rd *raft.Ready, st *raft.Status) {
 	for i := range rd.Reads {
 		n.readSettled(n.id, rd.Reads[i].Context)
 	}
+	if rd.WantsSnapshot {
+		n.snapshotWanted, n.accounts.snapshots.asked = true, true
+	}
 	n.observeRole(st)
 	n.judgeRefusals(rd.Dependent)
 	n.judgeNewEntries(rd)

@@ -115,9 +115,14 @@ func (n *Server) proposalAnswered(index uint64, err error) {
 
 // judgeRefusal checks a leader that has refused a proposal because too many entries wait.
 func (n *Server) judgeRefusal() {
-	if n.isIdleLeader() {
-		n.refusedWithoutNeed("a proposal", "refuses a proposal because too many entries wait")
+	if !n.isIdleLeader() {
+		return
 	}
+	what := "refuses a proposal"
+	if n.handedOver == n.status.Term {
+		what += " after it has asked another server to take over"
+	}
+	n.refusedWithoutNeed("a proposal", what)
 }
 
 // isIdleLeader reports whether the server leads, votes, transfers nothing, and has applied its whole

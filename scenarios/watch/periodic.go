@@ -58,6 +58,7 @@ func (w *Watcher) judgePeriodically() {
 		n.judgeTransfer()
 		n.judgeSnapshotsAtRest()
 		n.judgeStall()
+		n.judgeDeafLeader()
 		n.judgeStanding()
 		n.judgeJoint()
 		n.judgeMissingLease()
@@ -93,7 +94,7 @@ func (n *Server) judgeJoint() {
 func (n *Server) judgeLag(leader *Server) {
 	l, w := &n.lag, n.watcher
 	now := w.run.Now()
-	if known := n.reported.last + n.reported.commit + n.pieces; known != l.known || n.reported.commit >= l.until || l.since == 0 || n == leader ||
+	if known := n.reported.last + n.reported.commit + n.pieces + n.steps.count; known != l.known || n.reported.commit >= l.until || l.since == 0 || n == leader ||
 		leader.reported.commit < l.until { // until is from another leader, which may be out of reach
 		*l = lag{known, leader.reported.commit, now}
 		return

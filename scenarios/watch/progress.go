@@ -57,7 +57,7 @@ func (w *Watcher) sampleInterval() time.Duration {
 func (w *Watcher) patience() time.Duration {
 	election, outsiders := w.config.Raft.ElectionTimeout, len(w.servers)-w.run.Voters().Len()
 	asking := time.Duration(askedServers+outsiderTimeouts*outsiders) * max(election, w.config.AttemptTimeout)
-	if w.config.Raft.DisablePreVote || w.progress.noPreVote && w.config.ChangesOptions {
+	if w.lacksPreVote() || w.progress.noPreVote && w.config.ChangesOptions {
 		asking += splitTimeouts * election
 	}
 	return min((answerTimeouts-askedServers)*election+asking, (waitSamples-1)*w.sampleInterval())
@@ -92,7 +92,7 @@ func (p *progressJudge) reset(w *Watcher) {
 		p.next = sim.Never
 		return
 	}
-	p.noPreVote = w.exempt(checker.ExemptNoPreVote, c.Raft.DisablePreVote || c.Raft.DisableCheckQuorum)
+	p.noPreVote = w.exempt(checker.ExemptNoPreVote, w.lacksPreVote() || w.lacksCheckQuorum())
 	if w.exempt(checker.ExemptSlowInFaults, c.Slowness.Faults || c.Slowness.Snapshots) {
 		p.next = sim.Never
 	}
@@ -138,10 +138,14 @@ func (w *Watcher) judgeWaits() {
 			continue
 		}
 		if quorum := w.workingQuorum(cl, since); quorum != 0 && (!p.noPreVote || w.isUndisturbed(quorum, since)) && !w.excusesLongWait(quorum, since) {
+			state := fmt.Sprintf("which worked, reached each other, and are a majority of %v", w.run.Voters())
+			if quorum.Len() == 1 {
+				state = "which worked and is the only voter"
+			}
 			w.addAgainst(pendingOf(cl),
 				checker.Liveness, "quorum-without-answer", 0, fmt.Sprintf(
-					"c%d has had no answer for %v, since %v. In this time it could reach %v, which worked, reached each other, and are a majority of %v%s",
-					cl.ID(), waited, since, quorum, w.run.Voters(), w.uselessLeader(quorum, since)+w.formerVoterLeads()))
+					"c%d has had no answer for %v, since %v. In this time it could reach %v, %s%s",
+					cl.ID(), waited, since, quorum, state, w.uselessLeader(quorum, since)+w.formerVoterLeads()))
 			p.next = sim.Never
 			return
 		}

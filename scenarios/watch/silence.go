@@ -10,7 +10,7 @@ import (
 )
 
 // judgeSilence checks a running server after each event. A leader must send something to its
-// followers at least once per election timeout, even if its disk or its state machine is busy.
+// followers at least once per election timeout, even if its state machine is busy, or with AsyncWrites its disk.
 // Pauses of its machine do not count, and neither do times in which a fault makes it slow. The rule
 // applies only while all clocks are within their bound.
 func (n *Server) judgeSilence(st *raft.Status) {
@@ -27,6 +27,9 @@ func (n *Server) judgeSilence(st *raft.Status) {
 		n.announcedAt, n.announcedTerm = now, st.Term
 	}
 	if silent := time.Duration(now - n.announcedAt); silent > w.config.Raft.ElectionTimeout {
+		if w.exempt(checker.ExemptWaitsForDisk, len(n.writes) > 0 && !w.config.Abilities.AsyncWrites) {
+			return
+		}
 		n.announcedAt = now
 		other := func(id uint64) bool { return id != n.id }
 		conf := n.host.Configuration()

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/raft"
+	"raftsim/raft/server"
 )
 
 // leader is a server in a configuration. The judge needs only its clock and its configuration.
@@ -23,7 +24,7 @@ func (l *leader) Configuration() raft.ConfState { return l.conf }
 // silent for one election timeout.
 func TestSilenceIsMeasuredFromTheElection(t *testing.T) {
 	const timeout = 150 * time.Millisecond
-	w := &Watcher{run: &clock{}, findings: new(checker.Findings), config: Config{Raft: raft.Config{ElectionTimeout: timeout}}}
+	w := &Watcher{run: &clock{}, findings: new(checker.Findings), config: Config{Abilities: server.AllAbilities(), Raft: raft.Config{ElectionTimeout: timeout}}}
 	host := &leader{conf: raft.ConfState{Voters: []uint64{1, 2}}}
 	n := &Server{watcher: w, host: host, id: 1}
 	for _, step := range []struct {
@@ -58,7 +59,7 @@ func TestOnlyMemberMayBeSilent(t *testing.T) {
 		{raft.ConfState{Voters: alone}, 0}, {raft.ConfState{Voters: alone, Outgoing: alone}, 0},
 		{raft.ConfState{Voters: alone, Outgoing: other}, 1}, {raft.ConfState{Voters: alone, Learners: other}, 1},
 	} {
-		w := &Watcher{run: &clock{}, findings: new(checker.Findings), config: Config{Raft: raft.Config{ElectionTimeout: timeout}}}
+		w := &Watcher{run: &clock{}, findings: new(checker.Findings), config: Config{Abilities: server.AllAbilities(), Raft: raft.Config{ElectionTimeout: timeout}}}
 		host := &leader{conf: tc.conf}
 		n := &Server{watcher: w, host: host, id: 1}
 		for range 2 {
@@ -74,7 +75,7 @@ func TestOnlyMemberMayBeSilent(t *testing.T) {
 // A leader that was the only member owes a new one its first message within an election timeout.
 func TestNewMemberMayWaitForItsFirstHeartbeat(t *testing.T) {
 	const timeout = 150 * time.Millisecond
-	w := &Watcher{run: &clock{}, findings: new(checker.Findings), config: Config{Raft: raft.Config{ElectionTimeout: timeout}}}
+	w := &Watcher{run: &clock{}, findings: new(checker.Findings), config: Config{Abilities: server.AllAbilities(), Raft: raft.Config{ElectionTimeout: timeout}}}
 	host := &leader{conf: raft.ConfState{Voters: []uint64{1}}}
 	n := &Server{watcher: w, host: host, id: 1}
 	n.configurationChanged(1)

@@ -28,7 +28,8 @@ type Slowness struct {
 // then, for one timeout each. Another client has written.
 func (w *Watcher) outOfLuck(cl Client) bool {
 	busy, timeout := cl.Waits().Busy, max(w.config.Raft.ElectionTimeout, w.config.AttemptTimeout)
-	if !w.config.Slowness.Turns || busy == 0 || w.run.Now() > busy.Add(askedServers*timeout) {
+	areTurnsSlow := w.config.Slowness.Turns || !w.config.Abilities.FastCatchUp // the estimate is for a leader that sends entries at once
+	if !areTurnsSlow || busy == 0 || w.run.Now() > busy.Add(askedServers*timeout) {
 		return false
 	}
 	return slices.ContainsFunc(w.clients, Client.Wrote)
@@ -39,7 +40,7 @@ func (w *Watcher) outOfLuck(cl Client) bool {
 func (n *Server) catchesUp(pieces uint64) bool {
 	w, slow := n.watcher, &n.watcher.config.Slowness
 	replays := n.replaysAfter(w.run.Now().Add(-w.config.Raft.ElectionTimeout))
-	return w.exempt(checker.ExemptSlowCatchUp, replays || slow.Leaders || slow.Writes && len(n.writes) > 0 || slow.Applies && n.applies()) ||
+	return w.exempt(checker.ExemptSlowCatchUp, replays || n.steppedLately() || slow.Leaders || slow.Writes && len(n.writes) > 0 || slow.Applies && n.applies()) ||
 		w.exempt(checker.ExemptSlowSnapshots, slow.Snapshots && n.pieces > pieces)
 }
 
@@ -79,7 +80,7 @@ func (w *Watcher) noteCatchUp(leader *Server) {
 		got := n.reported.last - min(n.lastAtLook, n.reported.last)
 		n.lastAtLook = n.reported.last
 		fullSpeed := catchUpSlack*time.Duration(got)*w.config.EntryTime >= w.config.Raft.ElectionTimeout
-		if leader != nil && n.reported.last < leader.reported.commit && fullSpeed {
+		if leader != nil && n.reported.last < leader.reported.commit && fullSpeed || leader != nil && n.steppedLately() {
 			behind |= faults.SideOf(n.proc)
 		} else if n.host.Running() {
 			ready |= faults.SideOf(n.proc)

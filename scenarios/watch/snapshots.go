@@ -67,7 +67,7 @@ func (n *Server) judgeSnapshotDue(meta *raft.SnapshotMeta) {
 	}
 	s, o := &a.snapshots, &a.options
 	n.noteFailedSnapshots()
-	if !n.snapshotAsked && !a.snapshotIsDue() {
+	if !n.snapshotAsked && !n.snapshotWanted && !a.snapshotIsDue() {
 		n.watcher.addFinding(checker.Bound, "snapshot-too-early", n.id, fmt.Sprintf(
 			"n%d takes a snapshot up to entry %d, %d entries and %d bytes after the one before; SnapshotEntries is %d, and SnapshotBytes %d",
 			n.id, meta.Index, s.entries, s.bytes, o.SnapshotEntries, o.SnapshotBytes))
@@ -75,7 +75,7 @@ func (n *Server) judgeSnapshotDue(meta *raft.SnapshotMeta) {
 	if o.MaxSnapshotBytes > 0 && meta.Size > uint64(o.MaxSnapshotBytes) {
 		n.limitExceeded("MaxSnapshotBytes", o.MaxSnapshotBytes, fmt.Sprintf("takes a snapshot of %d bytes", meta.Size))
 	}
-	s.entries, s.bytes, s.saving = 0, 0, true
+	s.entries, s.bytes, s.saving, n.snapshotWanted = 0, 0, true, false
 }
 
 // judgeMissingSnapshot is called when a server may have applied a batch of entries.

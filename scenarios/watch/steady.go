@@ -44,7 +44,7 @@ func (w *Watcher) steadyLeader() (leader *Server, since sim.Time) {
 		return nil, sim.Never
 	}
 	for _, n := range w.servers {
-		sum := n.reported.commit + n.pieces + n.appliedIndex()
+		sum := n.reported.commit + n.pieces + n.steps.count + n.appliedIndex()
 		if n != leader { // a leader appends what clients send, also if it commits nothing
 			sum += n.reported.last
 		}

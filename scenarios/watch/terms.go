@@ -32,6 +32,9 @@ func (n *Server) judgeTerm(m *raft.Message) {
 		answer := m.Type == raft.MsgAppResp || m.Type == raft.MsgHeartbeatResp || m.Type == raft.MsgVoteResp ||
 			m.Type == raft.MsgPreVoteResp || m.Type == raft.MsgReadIndexResp
 		if conf := n.host.Configuration(); answer && !conf.IsMember(m.From) {
+			if !n.watcher.config.Abilities.Strict {
+				return
+			}
 			why = "; that was an answer of a server outside its configuration"
 		}
 		n.watcher.addFinding(checker.Liveness, "later-term-ignored", n.id, fmt.Sprintf(

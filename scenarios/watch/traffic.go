@@ -83,6 +83,9 @@ func (w *Watcher) isCalm(leader *Server, members faults.Side) bool {
 
 // judgeMessages compares the number of messages with the needs of the followers.
 func (w *Watcher) judgeMessages(leader *Server, members faults.Side) {
+	if !w.config.Abilities.Strict {
+		return
+	}
 	sent, allowed, most, by := w.countMessages(leader, members)
 	if sent > allowed && w.exempt(checker.ExemptDoubledMessages, w.config.Slowness.Doubled) {
 		allowed *= 2

@@ -32,7 +32,7 @@ func (n *Server) transferChanged(st *raft.Status) {
 	t := &n.transfer
 	if was := n.status.Transferee; was == t.to && was != raft.None && t.asked == sim.Never && st.Role == raft.StateLeader && st.Term == t.term &&
 		was <= uint64(len(n.followers)) && n.followers[was-1].acked >= n.status.LastIndex && n.status.LastIndex > 0 {
-		if conf := n.host.Configuration(); conf.IsVoter(was) { // a leader must give up if its target no longer votes
+		if conf := n.host.Configuration(); conf.IsVoter(was) && n.watcher.config.Abilities.Strict { // a leader must give up if its target no longer votes
 			n.watcher.addFinding(checker.Liveness, "transfer-not-begun", n.id, fmt.Sprintf(
 				"n%d leads term %d and gave up a transfer to n%d. It never asked n%d to stand for election, although n%d had acknowledged its whole log, up to entry %d",
 				n.id, t.term, was, was, was, n.followers[was-1].acked)+n.diskWait())

@@ -26,8 +26,7 @@ type Config struct {
 	// The cores forget entries that a snapshot replaces. Cores without stated abilities may keep the
 	// whole log, as server.Basic does.
 	Compacts bool
-	// The cores heed raft.Config.MaxInflight. A simple core, which sends no snapshots either, may send
-	// each follower all that it lacks, again and again.
+	// The cores heed raft.Config.MaxInflight. Others may send each follower all that it lacks, again and again.
 	Limited bool
 	// OwnCore says that the cores are package raft. Other cores may search for the common entry of two
 	// logs in another way.
@@ -126,6 +125,7 @@ type Server struct {
 	asked          askedChange
 	saved          savedSnapshot
 	accounts       accounts
+	snapshotWanted bool            // the core has asked for a snapshot, and the server has taken none since
 	snapshotAsked  bool            // an operator asks for a snapshot now
 	status         raft.Status     // the last one seen
 	observed       bool            // the judges have seen the state after the last Ready
@@ -179,6 +179,7 @@ type Server struct {
 	lag           lag
 	lastAtLook    uint64 // the last entry of its log when judgePeriodically last ran
 	pieces        uint64 // parts of snapshots that it has got
+	steps         steps
 	sent          traffic
 	sentBefore    traffic  // when the calm began
 	lastBefore    uint64   // the last entry of its log at that time
@@ -212,6 +213,7 @@ func (w *Watcher) Reset(run Run, c Config) {
 	w.judges.WatchDisks, w.judges.DecodedDisks = !c.NoPromises, w.config.DecodeDisks
 	w.judges.NoStates = c.NoStates
 	w.judges.AppliedConfigurations, w.judges.EarlyChanges = c.Abilities.AppliedConfigurations, c.Abilities.EarlyChanges
+	w.judges.LateCommits = !c.Abilities.AsyncWrites
 	w.judges.Findings.Added = c.Findings.Added
 	if w.judges.Marker == nil {
 		w.judges.Marker = w.mark

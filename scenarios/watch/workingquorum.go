@@ -105,7 +105,7 @@ func (w *Watcher) isUndisturbed(quorum faults.Side, since sim.Time) bool {
 			continue
 		}
 		hears := func(o *Server) bool { return group.Has(o.proc) && w.run.CutSince(n.proc, o.proc) > since }
-		if w.config.Raft.DisableCheckQuorum && (!n.runsSince(since) || n.host.Status().Role == raft.StateLeader) || slices.ContainsFunc(w.servers, hears) {
+		if w.lacksCheckQuorum() && (!n.runsSince(since) || n.host.Status().Role == raft.StateLeader) || slices.ContainsFunc(w.servers, hears) {
 			return false
 		}
 	}

@@ -30,6 +30,7 @@ type besideRow struct {
 	watch    watch.Selection
 
 	otherCore bool      // the judges do not take the cores for package raft
+	blocks    bool      // such a core does not declare AsyncWrites
 	quirks    []planted // what the correct core does otherwise than package raft
 	bug       planted
 	config    func(*world.Config) // the bug of a protocol that has no cores of Raft
@@ -222,9 +223,10 @@ func exemptionsOfRules() []besideRow {
 			bug:   planted{bug: holdingBack, server: 1}, want: "LIVE/entries-held-back",
 		},
 		{
-			exemption: checker.ExemptOtherCore, name: "a leader holds entries back for ever", wholeRule: "entries at once for each follower",
-			set: "run.window=15s", otherCore: true,
-			bug: planted{bug: ignoring(raft.MsgApp), server: 3, from: second, until: 15 * second}, want: "LIVE/member-left-behind",
+			exemption: checker.ExemptWaitsForDisk, name: "the leader stays silent when its disk works again",
+			set: "run.window=15s cluster.check_quorum=false workload.attempt_timeout=100ms", lines: []string{"stall n1 #0 = at 1s for 3s", "crash-at n2 #0 = at 1s for 9s", "crash-at n3 #0 = at 1s for 9s"},
+			otherCore: true, blocks: true, quirks: []planted{{bug: holdingBack}},
+			bug: planted{bug: bug{ready: func(_ *buggyCore, rd *raft.Ready) { rd.Messages = nil }}, server: 1, from: 3 * second, until: 8 * second}, want: "LIVE/silent-leader",
 		},
 		{
 			exemption: checker.ExemptUndecodedDisks, name: "acknowledgements do not wait for the sync", wholeRule: "the bytes on disks",

@@ -155,7 +155,9 @@ func (row *besideRow) run(t *testing.T, bugs []planted, change func(*world.Confi
 	case change != nil:
 		s.Protocol = reconfigured{s.Protocol, change}
 	case row.otherCore:
-		s.NewCore, s.Abilities = timedCores(bugs), &complete
+		can := complete
+		can.AsyncWrites = !row.blocks
+		s.NewCore, s.Abilities = timedCores(bugs), &can
 	case len(bugs) > 0:
 		options.Tracer = world.InPlaceOfOwnCore(timedCores(bugs))
 	}

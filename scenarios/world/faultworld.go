@@ -229,7 +229,7 @@ func (n *node) snapshotBegun(size uint64) {
 
 // Damage implements faults.World.
 func (w *World) Damage(id sim.ProcID, what faults.Damage) bool {
-	if w.lacks(w.abilities.LostEntries, UntriedDamage) {
+	if !w.abilities.LostEntries {
 		return false
 	}
 	n := w.server(id)

@@ -77,6 +77,7 @@ func (n *node) startProcess() {
 		newCore = server.NewRaft
 	}
 	sc.NewCore = func(c raft.Config, now int64, initial raft.InitialState) (server.Core, error) {
+		initial.FirstVoters = serverIDs(cfg.Servers)
 		core, err := newCore(c, now, initial)
 		n.core = core
 		return core, err

@@ -11,7 +11,7 @@ import (
 
 // noise returns, for every purpose, how faults and operations are drawn.
 func (c *Config) noise(session workload.Session) func(sim.Purpose) sim.Noise {
-	who := faults.Population{Present: stage.Present(c.Servers+c.Spares, c.Plan.Clients), Spares: c.spares(), MomentWeights: momentWeights()}
+	who := faults.Population{Present: stage.Present(c.Servers+c.Spares, c.Plan.Clients), Spares: c.spares(), Lacks: c.lacks(), MomentWeights: momentWeights()}
 	knobs := c.Faults
 	return func(p sim.Purpose) sim.Noise {
 		switch p {

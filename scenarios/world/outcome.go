@@ -99,12 +99,13 @@ func (w *World) addCounts(o *Outcome) {
 }
 
 // unanswered names the first kind of operations of which no client has got an answer. Every run asks for
-// commands, at least after the faults. A kind of reads counts if a client has asked for it.
+// commands, at least after the faults. A kind of reads counts if a client has asked for it, unless
+// the run has lost its final reads: the faults may then have met all reads of that kind.
 func (w *World) unanswered() string {
 	for kind := client.ReadLog; kind <= client.ReadSequential; kind++ {
 		asked, answered := kind == client.ReadLog, false
 		for _, cl := range w.clients[:w.config.Plan.Clients] {
-			asked, answered = asked || cl.Asked(kind), answered || cl.Counters().Answered[kind] > 0
+			asked, answered = asked || cl.Asked(kind) && !w.lostFinalReads, answered || cl.Counters().Answered[kind] > 0
 		}
 		switch {
 		case !asked || answered:

@@ -1,6 +1,9 @@
 package world
 
-import "raftsim/raft"
+import (
+	"raftsim/raft"
+	"raftsim/raft/server"
+)
 
 // status returns the server's status. Like the other methods here, it marks the server's code as
 // running, so that a panic is attributed to the server.
@@ -44,6 +47,9 @@ func (n *node) appliedIndex() uint64 {
 
 // configuration returns the configuration in force at the server.
 func (n *node) configuration() raft.ConfState {
+	if driven, ok := n.core.(server.Driven); ok {
+		return driven.Members()
+	}
 	st := n.status()
 	last := st.LastIndex
 	if n.world.abilities.AppliedConfigurations {

@@ -1,8 +1,12 @@
 package world
 
-import "raftsim/raft/server"
+import (
+	"raftsim/faults"
+	"raftsim/raft/server"
+)
 
-// Untried is a set of things that a run left out because the consensus core cannot do them.
+// Untried is a set of features that a run left out because the consensus core does not declare them. Their
+// variants, such as learners, are left out without a note.
 type Untried uint16
 
 const (
@@ -11,19 +15,13 @@ const (
 	UntriedTransfers
 	UntriedSnapshots
 	UntriedChanges
-	UntriedSingle
-	UntriedJoint
-	UntriedLearners
-	UntriedReusedIDs
-	UntriedDamage
 )
 
 // Names returns what was left out, in words.
 func (u Untried) Names() (names []string) {
 	for i, name := range [...]string{
 		"reads by read index", "reads by lease", "transfers of leadership", "snapshots sent to followers",
-		"changes of the membership", "changes of single servers", "joint configurations", "learners",
-		"former members that return under their old ids", "corrupted disks",
+		"changes of the membership",
 	} {
 		if u&(1<<i) != 0 {
 			names = append(names, name)
@@ -35,7 +33,7 @@ func (u Untried) Names() (names []string) {
 // adapt leaves out what the core cannot do, and notes it. The operator and the faults ask the other
 // methods in this file when their time comes.
 func (w *World) adapt(c *Config) {
-	w.untried, w.abilities = 0, server.AllAbilities()
+	w.untried, w.lostFinalReads, w.abilities = 0, false, server.AllAbilities()
 	if c.NewCore != nil { // Abilities.ReusedIDs promises an empty disk
 		c.KeepDisks = false
 	}
@@ -49,15 +47,26 @@ func (w *World) adapt(c *Config) {
 			w.untried |= UntriedReadIndex
 		}
 		reads.Log += asked
+		w.lostFinalReads = c.Plan.FinalReads
 		reads.Leader, reads.Lease, reads.Follower, c.Plan.FinalReads = 0, 0, 0, false
 	}
 	if c.Raft.LeaseReads && !can.LeaseReads {
 		c.Raft.LeaseReads = false
-		w.untried |= UntriedLeases
+		if can.ReadIndex {
+			w.untried |= UntriedLeases
+		}
 	}
 	if c.Server.SnapshotEntries > 0 && !can.Snapshots {
 		w.untried |= UntriedSnapshots
 	}
+}
+
+// lacks returns the forms of a change that the core does not have.
+func (c *Config) lacks() faults.Lacks {
+	if c.Abilities == nil {
+		return faults.Lacks{}
+	}
+	return faults.Lacks{Learners: !c.Abilities.Learners, Joint: !c.Abilities.JointChanges}
 }
 
 // lacks notes what was left out if the core does not have an ability for it. It reports whether the
@@ -76,12 +85,10 @@ func (w *World) reachable(m Membership) (_ Membership, ok bool) {
 	if w.lacks(can.ChangesMembers(), UntriedChanges) {
 		return m, false
 	}
-	if m.Learners != 0 && w.lacks(can.Learners, UntriedLearners) {
+	if !can.Learners {
 		m.Learners = 0
 	}
-	if m.Joint && w.lacks(can.JointChanges, UntriedJoint) {
-		m.Joint = false
-	}
+	m.Joint = m.Joint && can.JointChanges
 	return m, true
 }
 
@@ -90,18 +97,18 @@ func (w *World) reachable(m Membership) (_ Membership, ok bool) {
 func (w *World) transition(changes int) (t Transition, joint bool) {
 	can := &w.abilities
 	t = w.config.Transition
-	if (t == TransitionExplicit || t == TransitionAuto && changes > 1) && w.lacks(can.JointChanges, UntriedJoint) {
+	if (t == TransitionExplicit || t == TransitionAuto && changes > 1) && !can.JointChanges {
 		return TransitionSteps, false
 	}
 	if t == TransitionExplicit {
 		return t, false
 	}
-	return t, w.lacks(can.SingleChanges, UntriedSingle)
+	return t, !can.SingleChanges
 }
 
 // mayReturn reports whether a server that is not a member may be added to the membership.
 func (w *World) mayReturn(n *node) bool {
-	return n.state == spare || n.state == joining || !w.lacks(w.abilities.ReusedIDs, UntriedReusedIDs)
+	return n.state == spare || n.state == joining || w.abilities.ReusedIDs
 }
 
 // wants reports whether a server is in the membership that the operator has to bring about.

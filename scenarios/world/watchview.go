@@ -117,9 +117,10 @@ func (w *World) newWatcher(v *sim.Vocabulary, c *Config) *watch.Watcher {
 	}
 	front := c.Routing.Front
 	front.Mode = c.Routing.Strategy.mode()
+	compacts := c.NewCore == nil || c.Abilities != nil && c.Abilities.Snapshots
 	w.watcher.Reset(runView{w}, watch.Config{
 		Vocabulary: v, Application: c.Application, Session: w.session, Noisy: c.Noisy, ElectionPurpose: PurposeElection,
-		Abilities: w.abilities, OwnCore: c.NewCore == nil, Limited: c.NewCore == nil || c.Abilities != nil && c.Abilities.Snapshots, Compacts: c.NewCore == nil || c.Abilities != nil && c.Abilities.Snapshots, Raft: c.Raft, Server: c.Server, ChangesOptions: c.ChangeOptions.Num > 0, Costs: c.ApplyCost > 0, ApplyCost: c.ApplyCost, Slowness: c.Slowness, EntryTime: c.EntryTime, LossyLinks: c.losesMost(), DecodeDisks: c.DecodeDisks, Servers: c.Servers, Slots: w.slots(),
+		Abilities: w.abilities, OwnCore: c.NewCore == nil, Limited: compacts && w.abilities.Strict, Compacts: compacts, Raft: c.Raft, Server: c.Server, ChangesOptions: c.ChangeOptions.Num > 0, Costs: c.ApplyCost > 0, ApplyCost: c.ApplyCost, Slowness: c.Slowness, EntryTime: c.EntryTime, LossyLinks: c.losesMost(), DecodeDisks: c.DecodeDisks, Servers: c.Servers, Slots: w.slots(),
 		Strategy: uint8(strategy), Forwards: strategy == StrategyProxy || strategy == StrategyBalancerAny, Front: front, AttemptTimeout: c.Client.AttemptTimeout, Window: c.Window, Liveness: c.Liveness,
 		Findings: &w.stage.Findings, Budget: c.Budget, Tracer: c.Tracer, Narrator: c.Narrator, Events: c.Events,
 		Selection: c.Watch,

@@ -35,6 +35,7 @@ type World struct {
 	applicationError *workload.ApplicationError // the application failed, so the run has no outcome
 	abilities        server.Abilities           // of the cores
 	untried          Untried
+	lostFinalReads   bool    // because the core has no read index
 	nodes            []*node // by id - 1
 	clients          []*workload.Client
 	hosts            []clientHost // of the clients
@@ -136,6 +137,7 @@ func (w *World) reset(v *sim.Vocabulary, c Config) error {
 	}
 	w.stage.Hazards.Reset(&w.stage.Fates)
 	w.stage.Engine.Reset(&w.stage.Kernel, w, c.Faults)
+	w.stage.Engine.Lacks = c.lacks()
 	return nil
 }
 

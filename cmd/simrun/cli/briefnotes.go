@@ -35,7 +35,7 @@ func (a *app) addBriefNotes(sum *summary.Summary, s *campaign.Summary, silent si
 	}
 	unchecked.name("faults that are switched off", silent.off)
 	unchecked.name("assertions never met", unmetAssertions(s))
-	unchecked.name("what the core cannot do", s.Untried().Names())
+	unchecked.name("what server.Abilities does not declare", s.Untried().Names())
 	sum.Unchecked = unchecked
 }
 

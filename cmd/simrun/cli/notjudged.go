@@ -64,7 +64,7 @@ func untriedNotes(left world.Untried) []string {
 	if left == 0 {
 		return nil
 	}
-	return []string{"not tried, because the consensus core cannot do it: " + list(left.Names())}
+	return []string{"not tried, because server.Abilities does not declare it: " + list(left.Names())}
 }
 
 // writeNotes writes each note as a paragraph.

@@ -194,6 +194,9 @@ func (p *place) buildInModule(program Program) error {
 	}
 	p.build = fmt.Sprintf(`	go build -C %s -o "$PWD/$program" %s`, campaign.Quoted(relative(p.current, best.folder)), campaign.Quoted(program.Package))
 	p.module = relative(p.current, best.folder)
+	if _, err := os.Stat(filepath.Join(best.folder, "vendor", "modules.txt")); err == nil {
+		return nil // the repository has a copy of each module
+	}
 	for _, r := range best.replaced {
 		if filepath.IsAbs(r.folder) || !p.contains(best.folder, r.folder) {
 			p.outside = append(p.outside, r)
@@ -220,7 +223,7 @@ func (p *place) outsideAdvice() string {
 		}
 		commands += fmt.Sprintf("  go%s mod edit -replace %s=%s@VERSION\n", in, campaign.Quoted(r.module), remote)
 	}
-	return fmt.Sprintf("%sTake it from your git server. VERSION is a tag, a branch or a commit:\n\n%s  go%s mod tidy\n\n", text, commands, in)
+	return fmt.Sprintf("%sTake it from your git server. VERSION is a tag, a branch or a commit:\n\n%s  go%s mod tidy\n\nOr commit the copy that go%[3]s mod vendor makes.\n\n", text, commands, in)
 }
 
 // replacement is a line of a go.mod that takes a module, maybe with @version, from a folder.

@@ -25,7 +25,7 @@ func TestCommandsOfTheTutorials(t *testing.T) {
 	testlevel.Costly(t, "builds programs")
 	clone := newReader(t, "../../..")
 	for _, name := range []string{
-		"raft/your-own-state-machine.md", "raft/your-own-raft.md", "reference/recorded-histories.md",
+		"raft/your-own-state-machine.md", "raft/your-own-raft.md", "raft/connect-a-core.md", "reference/recorded-histories.md",
 		"failures/from-failure-to-reason.md", "raft/scenarios.md", "raft/checkers.md", "reference/seed-files.md", libraryPage,
 	} {
 		t.Run(filepath.Base(name), func(t *testing.T) {

@@ -23,18 +23,18 @@ func Of[F any](function F) string {
 	return qualified(strings.ReplaceAll(name[:folderEnd]+base, "%2e", "."), rest)
 }
 
-// OfMade returns a function that calls create once, and names the type of its result in the form of Of. The name is "" if the
-// type has none, or if create fails, panics or hangs. The runs report such a failure.
-func OfMade[T any](create func() (T, error)) func() string {
+// OfMade returns a function that calls create once, and returns the name that create has found. The name is "" if
+// create fails, panics or hangs. The runs report such a failure.
+func OfMade(create func() (string, error)) func() string {
 	const patience = 3 * time.Second
 	return sync.OnceValue(func() string {
 		named := make(chan string, 1)
 		go func() {
 			defer close(named)
 			defer func() { _ = recover() }()
-			value, err := create()
+			name, err := create()
 			if err == nil {
-				named <- ofType(reflect.TypeOf(value))
+				named <- name
 			}
 		}()
 		select {
@@ -46,7 +46,9 @@ func OfMade[T any](create func() (T, error)) func() string {
 	})
 }
 
-func ofType(t reflect.Type) string {
+// OfType names the type of a value in the form of Of, or returns "" if it has no name.
+func OfType[T any](value T) string {
+	t := reflect.TypeOf(value)
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}

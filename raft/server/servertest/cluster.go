@@ -13,6 +13,7 @@ const (
 	electionTimeout = 100 * time.Millisecond
 	heartbeat       = 10 * time.Millisecond
 	turnsMax        = 1000
+	patience        = 300 // heartbeat intervals; a leader may bring a follower one entry in each
 	// slowDisk is the number of rounds of messages that a write of n1 takes. Other writes take one.
 	// So n1, the first leader, hears from a majority before its own disk has the entry.
 	slowDisk = 4
@@ -20,40 +21,57 @@ const (
 
 // cluster carries messages between cores, in the order in which they were sent.
 type cluster struct {
-	newCore  server.NewCore
-	now      int64
-	members  []*member
-	packets  [][]byte
-	proposed map[raft.EntryID]string
-	mistakes []string
-	early    bool   // ask each new leader for a read at once
-	tight    bool   // leaders accept only tightBytes before they are committed
-	cutOff   uint64 // messages from and to this server are lost; 0: none
+	newCore       server.NewCore
+	can           server.Abilities
+	driven        bool   // the cores are from server.Drive
+	where         string // begins each report
+	now           int64
+	first, voters []uint64                    // of the first configuration, and of the last one that is committed
+	changing      bool                        // the leader has not applied it yet
+	changed       uint64                      // the entry that has made the latter
+	written       map[raft.EntryID]raft.Entry // by the first server
+	committed     []raft.Entry
+	members       []*member
+	packets       [][]byte
+	proposed      map[raft.EntryID]string
+	mistakes      []string
+	elected       func(*member) // is called with each new leader at once; may be nil
+	tight         bool          // leaders accept only tightBytes before they are committed
+	catchesUp     bool          // a server gets entries that are committed already
+	cutOff        uint64        // messages from and to this server are lost; 0: none
 }
 
 // member is a core with its disk.
 type member struct {
-	cluster   *cluster
-	id        uint64
-	core      server.Core
-	conf      raft.ConfState
-	log       []raft.Entry // entries that the core has handed out for writing
-	stable    uint64       // last durable entry
-	hardState raft.HardState
-	durable   raft.HardState
-	writes    []write
-	ticket    uint64 // last ticket
-	held      []held // messages that wait for a write
-	applied   uint64
-	handedOut uint64 // last entry in any Ready.Committed
-	leads     bool   // at the last Ready
-	reads     []raft.ReadState
-	asked     bool // it has taken the read of askEarly
+	cluster      *cluster
+	id           uint64
+	core         server.Core
+	conf         raft.ConfState
+	log          []raft.Entry // entries that the core has handed out for writing
+	stable       uint64       // last durable entry
+	hardState    raft.HardState
+	durable      raft.HardState
+	writes       []write
+	ticket       uint64 // last ticket
+	held         []held // messages that wait for a write
+	applied      uint64
+	handedOut    uint64 // last entry in any Ready.Committed
+	leads        bool   // at the last Ready
+	reads        []raft.ReadState
+	asked        bool // it has taken the read of askEarly
+	stopped      bool // after its removal
+	starts       uint64
+	acknowledged uint64 // the highest entry
+
+	snapshot raft.SnapshotMeta // the newest one that is durable
+	offset   uint64            // a restart does not get the entries up to here
+	received []byte
 }
 
 type write struct {
 	ticket, last uint64
 	hardState    raft.HardState
+	snapshot     *raft.SnapshotMeta
 	rounds       int // number of rounds until it is durable
 }
 
@@ -63,8 +81,16 @@ type held struct {
 }
 
 func (c *cluster) wrong(format string, values ...any) bool {
-	c.mistakes = append(c.mistakes, fmt.Sprintf(format, values...))
+	c.mistakes = append(c.mistakes, c.where+fmt.Sprintf(format, values...))
 	return false
+}
+
+// either chooses the words for the author of a server.Core, or of a server.Adapter.
+func (c *cluster) either(ofCore, ofAdapter string) string {
+	if c.driven {
+		return ofAdapter
+	}
+	return ofCore
 }
 
 func (m *member) wrong(format string, values ...any) bool {
@@ -76,12 +102,38 @@ func (m *member) start() bool {
 	if m.cluster.tight {
 		cfg.MaxUncommittedBytes = tightBytes
 	}
-	initial := raft.InitialState{HardState: m.durable, ConfState: m.conf, Incarnation: 1, Entries: slices.Clone(m.log)}
+	m.starts++
+	initial := raft.InitialState{
+		HardState: m.durable, ConfState: m.conf, FirstVoters: m.cluster.first, Incarnation: m.starts,
+		Snapshot: m.snapshot, Applied: m.snapshot.Index, Offset: m.offset, Entries: slices.Clone(m.log[m.offset:]),
+	}
+	if m.offset > 0 {
+		initial.OffsetTerm = m.log[m.offset-1].Term
+	}
 	core, err := m.cluster.newCore(cfg.WithDefaults(), m.cluster.now, initial)
 	if err != nil {
 		return m.wrong("NewCore: it refused a log of %d entries: %v", len(m.log), err)
 	}
 	m.core, m.ticket = core, 0
+	_, m.cluster.driven = core.(server.Driven)
+	return true
+}
+
+// running returns the servers that are not stopped or cut off.
+func (c *cluster) running() []*member {
+	return slices.DeleteFunc(slices.Clone(c.members), func(m *member) bool { return m.stopped || m.id == c.cutOff })
+}
+
+// await lets time pass until a condition holds, or for long enough. It returns false after a mistake.
+func (c *cluster) await(done func() bool) bool {
+	for range patience {
+		if done() {
+			return c.pass(2)
+		}
+		if !c.pass(1) {
+			return false
+		}
+	}
 	return true
 }
 
@@ -89,7 +141,7 @@ func (m *member) start() bool {
 func (c *cluster) leader() (leader *member) {
 	term := uint64(0)
 	for _, m := range c.members {
-		if st := m.core.Status(); st.Role == raft.StateLeader && st.Term > term {
+		if st := m.core.Status(); st.Role == raft.StateLeader && st.Term > term && !m.stopped {
 			leader, term = m, st.Term
 		}
 	}
@@ -101,7 +153,7 @@ func (c *cluster) pass(intervals int) bool {
 	for range intervals {
 		c.now += int64(heartbeat)
 		for _, m := range c.members {
-			if m.core.Deadline() > c.now {
+			if m.core.Deadline() > c.now || m.stopped || m.id == c.cutOff && !c.tight {
 				continue
 			}
 			m.core.Tick(c.now)
@@ -140,6 +192,9 @@ func (c *cluster) run() bool {
 				continue
 			}
 			to := c.members[message.To-1]
+			if to.stopped {
+				continue
+			}
 			_ = to.core.Step(c.now, &message)
 			clear(packet) // the packet and the data of its entries belong to the caller
 			if !to.turn() {
@@ -185,6 +240,10 @@ func (m *member) complete() bool {
 	w := m.writes[0]
 	m.writes = m.writes[1:]
 	m.stable, m.durable = max(m.stable, w.last), w.hardState
+	if w.snapshot != nil {
+		m.snapshot, m.conf, m.offset, m.applied = *w.snapshot, w.snapshot.ConfState, w.snapshot.Index, w.snapshot.Index
+		m.durable.Commit = max(m.durable.Commit, m.offset)
+	}
 	m.core.Advance(m.cluster.now, w.ticket)
 	for len(m.held) > 0 && m.held[0].ticket <= w.ticket {
 		if !m.send(&m.held[0].message, "Dependent") {

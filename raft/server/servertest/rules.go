@@ -1,6 +1,7 @@
 package servertest
 
 import (
+	"bytes"
 	"slices"
 
 	"raftsim/raft"
@@ -8,7 +9,8 @@ import (
 
 // handle checks a Ready and carries it out.
 func (m *member) handle(rd *raft.Ready) bool {
-	if !m.checkWrite(rd) || !m.checkStatus() || !m.checkRequests(rd.Messages) || !m.checkRequests(rd.Dependent) {
+	messages := slices.Concat(rd.Messages, rd.Dependent)
+	if !m.receive(rd) || !m.checkWrite(rd) || !m.checkStatus() || !m.checkRequests(messages) || !m.checkCommit(messages) {
 		return false
 	}
 	for i := range rd.Messages {
@@ -28,7 +30,13 @@ func (m *member) handle(rd *raft.Ready) bool {
 		m.held = append(m.held, held{m.ticket, message})
 	}
 	m.reads = append(m.reads, rd.Reads...)
-	return m.apply(rd.Committed)
+	if !m.apply(rd.Committed) {
+		return false
+	}
+	if rd.WantsSnapshot {
+		m.takeSnapshot()
+	}
+	return true
 }
 
 func (m *member) checkWrite(rd *raft.Ready) bool {
@@ -54,18 +62,25 @@ func (m *member) checkWrite(rd *raft.Ready) bool {
 			return m.wrong("Ready: Entries has entry %d, but the log ends at entry %d", e.Index, last)
 		}
 		if text, ok := m.cluster.proposed[raft.EntryID{Index: e.Index, Term: e.Term}]; ok && text != string(e.Data) {
-			return m.wrong("Propose: it said that %q is entry %d of term %d, but that entry holds %q; either the index is wrong, or the core has kept memory of its caller",
+			return m.wrong(m.cluster.either("Propose: it said that %q is entry %d of term %d, but that entry holds %q; either the index is wrong, or the core has kept memory of its caller",
+				"Step: the command %q is entry %d of term %d, but the Data of that entry is %q here"),
 				text, e.Index, e.Term, e.Data)
 		}
 		m.stable = min(m.stable, e.Index-1)
 		e.Data = slices.Clone(e.Data)
 		m.log = append(m.log[:e.Index-1], e)
+		id := raft.EntryID{Index: e.Index, Term: e.Term}
+		if first, ok := m.cluster.written[id]; ok && (first.Type != e.Type || !bytes.Equal(first.Data, e.Data)) {
+			return m.wrong("Step: entry %d has the Type %v and the Data %q here, but the leader wrote %v and %q; a translation there and back must keep both",
+				e.Index, e.Type, e.Data, first.Type, first.Data)
+		}
+		m.cluster.written[id] = e
 	}
 	rounds := 1
-	if m.id == 1 {
+	if m.id == 1 || m.id == 3 && m.cluster.driven { // no majority has an entry when n2 acknowledges it
 		rounds = slowDisk
 	}
-	m.writes = append(m.writes, write{rd.Ticket, uint64(len(m.log)), m.hardState, rounds})
+	m.writes = append(m.writes, write{rd.Ticket, uint64(len(m.log)), m.hardState, rd.Snapshot, rounds})
 	return true
 }
 
@@ -76,19 +91,48 @@ func (m *member) checkStatus() bool {
 	}
 	last := uint64(len(m.log))
 	if leads := st.Role == raft.StateLeader; leads != m.leads {
-		if m.leads = leads; leads && m.cluster.early {
-			m.askEarly()
+		m.leads = leads
+		if leads && m.cluster.elected != nil {
+			m.cluster.elected(m)
 		}
 	}
 	switch {
 	case st.ID != m.id:
 		return m.wrong("Status: ID is %d", st.ID)
+	case st.Replacing:
+	case st.Handed != last && m.cluster.driven:
+		return m.wrong("Flush: State.LastIndex is %d, but the Raft has stored entries up to %d", st.LastIndex, last)
 	case st.Handed != last:
 		return m.wrong("Status: Handed is %d, but Ready has handed out entries up to %d", st.Handed, last)
 	case st.LastIndex < last:
 		return m.wrong("Status: LastIndex is %d, but Ready has handed out entries up to %d", st.LastIndex, last)
 	case st.Commit > st.LastIndex:
 		return m.wrong("Status: Commit is %d, but the log ends at entry %d", st.Commit, st.LastIndex)
+	}
+	return true
+}
+
+// checkCommit checks that a leader announces only what its status shows, and that it does not count a copy
+// which its disk lacks. With a server.Core, the latter is up to the Raft, unless that is alone after a change.
+func (m *member) checkCommit(messages []raft.Message) bool {
+	c, st := m.cluster, m.core.Status()
+	for i := range messages {
+		if message := &messages[i]; message.Type == raft.MsgApp && message.Commit > st.Commit {
+			return m.wrong("%s is %d, but an append has the Commit %d", c.either("Status: Commit", "Flush: State.Commit"), st.Commit, message.Commit)
+		}
+	}
+	copies := 0
+	for _, id := range c.voters {
+		if c.members[id-1].stable >= st.Commit {
+			copies++
+		}
+	}
+	switch {
+	case !m.leads || st.Commit <= m.stable || c.tight || c.changing:
+	case c.changed > 0 && len(c.voters) == 1:
+		return m.wrong("Status: Commit is %d before Advance has said that this entry is durable, although this is the only voter", st.Commit)
+	case c.driven && c.changed == 0 && 2*copies <= len(c.voters):
+		return m.wrong("Driver.SendNow: State.Commit is %d, but no majority has that entry on its disks; use Send, or let the leader count its own copy after WhenDurable", st.Commit)
 	}
 	return true
 }
@@ -102,14 +146,17 @@ func (m *member) checkRequests(messages []raft.Message) bool {
 			continue
 		}
 		if message.Index == 0 {
-			return m.wrong("Ready: a request for a vote has Index 0, but the log ends at entry %d", len(m.log))
+			return m.wrong("%s: a request for a vote has Index 0, but the log ends at entry %d", m.sender(), len(m.log))
 		}
 		if term := m.log[message.Index-1].Term; term != message.LogTerm {
-			return m.wrong("Ready: a request for a vote has LogTerm %d, but the entry at its Index %d is of term %d", message.LogTerm, message.Index, term)
+			return m.wrong("%s: a request for a vote has LogTerm %d, but the entry at its Index %d is of term %d", m.sender(), message.LogTerm, message.Index, term)
 		}
 	}
 	return true
 }
+
+// sender names the method that passes messages on.
+func (m *member) sender() string { return m.cluster.either("Ready", "Driver.Send") }
 
 // send checks that a message depends only on durable state.
 func (m *member) send(message *raft.Message, list string) bool {
@@ -117,13 +164,22 @@ func (m *member) send(message *raft.Message, list string) bool {
 	vote := message.Type == raft.MsgVoteResp && !message.Reject && !has(m.durable)
 	switch {
 	case vote && !has(m.hardState):
-		return m.wrong("Ready: it sends a vote for n%d in term %d, but no HardState had this vote, so the disk does not have it", message.To, message.Term)
+		return m.wrong("%s: it sends a vote for n%d in term %d, but no %s had this vote, so the disk does not have it",
+			m.sender(), message.To, message.Term, m.cluster.either("HardState", "call of Driver.Save"))
 	case vote:
 		return m.wrong("Ready: %s has a vote for n%d before the vote is durable; it belongs in Dependent", list, message.To)
-	case message.From != m.id || message.To == m.id || message.To == 0 || message.To > 3:
-		return m.wrong("Ready: %s has a message from n%d to n%d", list, message.From, message.To)
+	case message.From != m.id || message.To == m.id || message.To == 0 || message.To > uint64(len(m.cluster.members)):
+		return m.wrong("%s: a message has From %d and To %d", m.sender(), message.From, message.To)
+	case message.Type == raft.MsgAppResp && !message.Reject && message.Index > m.stable && m.cluster.driven:
+		return m.wrong("Driver.Send: a MsgAppResp without Reject has the Index %d, but Driver.Write and Driver.Install have stored the log only up to entry %d", message.Index, m.stable)
 	case message.Type == raft.MsgAppResp && !message.Reject && message.Index > m.stable:
 		return m.wrong("Ready: %s acknowledges entry %d before Advance has said that it is durable; the message belongs in Dependent", list, message.Index)
+	}
+	switch {
+	case message.Type == raft.MsgAppResp && !message.Reject:
+		m.acknowledged = max(m.acknowledged, message.Index)
+	case message.Type == raft.MsgSnap:
+		return m.sendSnapshot(*message)
 	}
 	m.cluster.packets = append(m.cluster.packets, raft.AppendMessage(nil, message))
 	return true
@@ -135,12 +191,15 @@ func (m *member) apply(entries []raft.Entry) bool {
 		switch {
 		case e.Index != m.handedOut+1:
 			return m.wrong("Ready: Committed has entry %d after entry %d", e.Index, m.handedOut)
-		case e.Index > m.stable && !m.cluster.tight: // some libraries do this when a server catches up
+		case e.Index > m.stable && !m.cluster.catchesUp: // some libraries do this when a server catches up
 			return m.wrong("Ready: Committed hands out entry %d before Advance has said that it is durable", e.Index)
 		case e.Term != m.log[e.Index-1].Term || string(e.Data) != string(m.log[e.Index-1].Data):
 			return m.wrong("Ready: Committed has another entry %d than the one that was written", e.Index)
 		}
 		m.handedOut = e.Index
+		if c := m.cluster; e.Index > uint64(len(c.committed)) {
+			c.committed = append(c.committed, m.log[e.Index-1])
+		}
 	}
 	if len(entries) > 0 {
 		m.applied = m.handedOut

@@ -1,22 +1,22 @@
 // Package servertest checks that a consensus core, such as an adapter of another library,
-// implements the interface server.Core correctly. A mistake of an adapter often looks like a
+// implements server.Adapter or server.Core correctly. A mistake of an adapter often looks like a
 // mistake of Raft, such as a lost entry. This package names the wrong method and the mistake.
 package servertest
 
 import (
+	"errors"
+	"slices"
 	"testing"
 
 	"raftsim/raft"
 	"raftsim/raft/server"
 )
 
-// CheckCore runs three cores in memory, with an election, commands and a restart. If can has the
-// ability, it also tests reads, a transfer of leadership, and the removal of a server. Writes
+// CheckCore runs some cores in memory, with an election, commands and a restart. If can has the
+// ability, it also tests reads, a transfer of leadership, snapshots, and changes of the membership:
+// servers restart after a change and join, and the cluster shrinks to one voter. Writes
 // complete after messages have left, so it finds a core that does not wait for its disk. Messages
-// arrive in order, and none is lost. Then it cuts off one leader after the other while commands
-// wait in their logs. At the end, it runs one core alone. The scenarios test the rest.
-//
-// CheckCore does not call Snapshotted, and sends no snapshot.
+// arrive in order, and none is lost unless a server is cut off. The scenarios test the rest.
 func CheckCore(t testing.TB, newCore server.NewCore, can server.Abilities) {
 	t.Helper()
 	for _, mistake := range Mistakes(newCore, can) {
@@ -26,40 +26,82 @@ func CheckCore(t testing.TB, newCore server.NewCore, can server.Abilities) {
 
 // Mistakes returns the reports of CheckCore. It ends at the first step that does not work.
 func Mistakes(newCore server.NewCore, can server.Abilities) []string {
-	c := &cluster{newCore: newCore, proposed: map[raft.EntryID]string{}, early: can.ReadIndex}
-	if c.start(1, 2, 3) && c.elect() && c.answeredEarly() && c.write(20) &&
-		(!can.ReadIndex || c.read()) && (!can.Transfer || c.transfer()) && c.restart() && c.write(5) && can.SingleChanges {
-		c.remove()
+	for _, part := range []struct {
+		applies bool
+		where   string
+		check   func(*cluster) bool
+	}{
+		{true, "", (*cluster).checkBasics},
+		{true, "", (*cluster).checkReplacing},
+		{true, "in a cluster of one server: ", (*cluster).checkAlone},
+		{can.Snapshots, "", (*cluster).checkSnapshots},
+		{can.ChangesMembers() && can.AppliedConfigurations && !can.EarlyChanges, "", (*cluster).checkEarlyChange},
+		{can.ChangesMembers(), "", (*cluster).checkMembership},
+	} {
+		c := &cluster{newCore: newCore, can: can, where: part.where, proposed: map[raft.EntryID]string{}, written: map[raft.EntryID]raft.Entry{}}
+		if part.applies {
+			c.try(part.check)
+		}
+		if len(c.mistakes) > 0 {
+			return c.mistakes
+		}
 	}
-	if len(c.mistakes) > 0 {
-		return c.mistakes
-	}
-	tight := &cluster{newCore: newCore, proposed: map[raft.EntryID]string{}, tight: true}
-	if tight.start(1, 2, 3) && tight.elect() {
-		tight.replace()
-	}
-	if len(tight.mistakes) > 0 {
-		return tight.mistakes
-	}
-	alone := &cluster{newCore: newCore, proposed: map[raft.EntryID]string{}}
-	if alone.start(1) && alone.elect() {
-		alone.write(5)
-	}
-	for i := range alone.mistakes {
-		alone.mistakes[i] = "in a cluster of one server: " + alone.mistakes[i]
-	}
-	return alone.mistakes
+	return nil
 }
 
+// try runs one part of the check. A server.Driver panics if its adapter breaks the contract.
+func (c *cluster) try(check func(*cluster) bool) {
+	defer func() {
+		switch p := recover().(type) {
+		case nil:
+		case server.Error:
+			c.wrong("%v", p)
+		default:
+			panic(p)
+		}
+	}()
+	check(c)
+}
+
+func (c *cluster) checkBasics() bool {
+	if c.can.ReadIndex {
+		c.elected = (*member).askEarly
+	}
+	return c.start(1, 2, 3) && c.elect() && c.answeredEarly() && c.write(20) &&
+		(!c.can.ReadIndex || c.read()) && (!c.can.Transfer || c.transfer()) && c.members[c.leader().id%3].restart() && c.write(5)
+}
+
+func (c *cluster) checkReplacing() bool {
+	c.tight, c.catchesUp = true, true
+	return c.start(1, 2, 3) && c.elect() && c.replace()
+}
+
+func (c *cluster) checkAlone() bool { return c.start(1) && c.elect() && c.write(5) }
+
 func (c *cluster) start(voters ...uint64) bool {
+	c.first, c.voters = voters, voters
 	for _, id := range voters {
-		m := &member{cluster: c, id: id, conf: raft.ConfState{Voters: voters}}
-		if !m.start() {
+		if !c.add(id, raft.ConfState{Voters: voters}) {
 			return false
 		}
-		c.members = append(c.members, m)
 	}
 	return c.run()
+}
+
+// add starts a server with an empty log.
+func (c *cluster) add(id uint64, conf raft.ConfState) bool {
+	m := &member{cluster: c, id: id, conf: conf}
+	c.members = append(c.members, m)
+	if !m.start() {
+		return false
+	}
+	if !c.driven {
+		return true
+	}
+	if conf := m.inForce(); !conf.Equivalent(&raft.ConfState{Voters: c.first}) {
+		return m.wrong("Flush: State.Members has the voters %v, but Start.Members had %v; a server that joins begins with these, too", conf.Voters, c.first)
+	}
+	return true
 }
 
 func (c *cluster) elect() bool {
@@ -68,7 +110,8 @@ func (c *cluster) elect() bool {
 		return false
 	}
 	if c.leader() == nil {
-		return c.wrong("Campaign: n1 stood for election and every message arrived, but no core says in Status.Role that it leads")
+		return c.wrong("Campaign: n1 stood for election and every message arrived, but %s", c.either("no core says in Status.Role that it leads",
+			"no server leads; check State.Role, the fields Type, From, To, Term and Reject of messages, and that Driver.Save gets the term"))
 	}
 	return true
 }
@@ -79,11 +122,11 @@ func (c *cluster) write(count int) bool {
 	if leader == nil {
 		return c.wrong("Status: no core is a leader now, although every message arrived")
 	}
-	for _, m := range c.members {
+	for _, m := range c.running() {
 		if _, _, err := m.core.Propose(c.now, []byte("x")); m != leader && err == nil {
 			return m.wrong("Propose: it returned no error, although this core does not lead")
 		} else if m == leader && err != nil {
-			return m.wrong("Propose: it refused a command, although this core leads: %v", err)
+			return m.refused(err)
 		}
 	}
 	if !c.run() {
@@ -95,7 +138,7 @@ func (c *cluster) write(count int) bool {
 		data := []byte(text)
 		index, term, err := leader.core.Propose(c.now, data)
 		if err != nil {
-			return leader.wrong("Propose: it refused a command, although this core leads: %v", err)
+			return leader.refused(err)
 		}
 		clear(data) // the data belongs to the caller
 		last = raft.EntryID{Index: index, Term: term}
@@ -104,12 +147,27 @@ func (c *cluster) write(count int) bool {
 			return false
 		}
 	}
-	if !c.pass(4) {
+	return c.settle(last.Index)
+}
+
+func (m *member) refused(err error) bool {
+	return m.wrong(m.cluster.either("Propose: it refused a command, although this core leads: %v",
+		"Propose: this server leads, but Driver.Write and State.LastIndex showed no new entry with the command as its Data by the end of the next Flush (%v)"), err)
+}
+
+// settle waits until all servers have applied an entry.
+func (c *cluster) settle(index uint64) bool {
+	lags := func(m *member) bool { return m.applied < index }
+	if !c.await(func() bool { return !slices.ContainsFunc(c.running(), lags) }) {
 		return false
 	}
-	for _, m := range c.members {
-		if m.applied < last.Index {
-			return m.wrong("Ready: entry %d was never handed out to be applied, although every message arrived; Committed ended at entry %d", last.Index, m.applied)
+	for _, m := range c.running() {
+		if lags(m) {
+			return m.wrong(c.either("Ready: entry %d was never handed out to be applied, although every message arrived; Committed ended at entry %d",
+				"Flush: State.Commit never reached entry %d, although every message arrived, and stays at %d; check the fields Index, LogTerm, Entries and Commit of messages, and Start.Members"), index, m.applied)
+		}
+		if c.driven && m.acknowledged < index && m != c.leader() && len(c.voters) > 1 {
+			return m.wrong("Driver.Send: this follower has entry %d, but the highest Index of its MsgAppResp was %d; a response that accepts entries names the last one", index, m.acknowledged)
 		}
 	}
 	return true
@@ -150,6 +208,9 @@ func (c *cluster) transfer() bool {
 	if err := from.core.TransferLeader(c.now, to.id); err != nil {
 		return from.wrong("TransferLeader: it refused to hand over to n%d: %v", to.id, err)
 	}
+	if _, _, err := from.core.Propose(c.now, []byte("x")); errors.Is(err, raft.ErrProposalDropped) && from.core.Status().Transferee == raft.None {
+		return from.wrong("Propose: it refused a command during a transfer with ErrProposalDropped, which means a full log; set Status.Transferee, or return ErrTransferring")
+	}
 	if !c.pass(4) {
 		return false
 	}
@@ -159,36 +220,20 @@ func (c *cluster) transfer() bool {
 	return true
 }
 
-// restart restarts a follower from the durable state on its disk.
-func (c *cluster) restart() bool {
-	m := c.members[c.leader().id%3]
+// restart restarts a server from the durable state on its disk.
+func (m *member) restart() bool {
 	before := m.core.Status()
-	m.applied, m.handedOut = 0, 0
+	m.applied, m.handedOut, m.leads = m.snapshot.Index, m.snapshot.Index, false
 	if !m.start() {
 		return false
 	}
-	if st := m.core.Status(); st.Term < before.Term || st.Term == before.Term && st.Vote != before.Vote {
-		return m.wrong("NewCore: it was given term %d and vote %d, and Status says term %d and vote %d", before.Term, before.Vote, st.Term, st.Vote)
+	switch st := m.core.Status(); {
+	case st.Term < before.Term || st.Term == before.Term && st.Vote != before.Vote:
+		return m.wrong(m.cluster.either("NewCore: it was given term %d and vote %d, and Status says term %d and vote %d",
+			"Flush: Start had Term %d and Vote %d, and State has Term %d and Vote %d"), before.Term, before.Vote, st.Term, st.Vote)
+	case st.LastIndex < before.LastIndex:
+		return m.wrong(m.cluster.either("NewCore: it was given a log up to entry %d after the Offset %d, and Status.LastIndex is %d",
+			"Flush: Start had Entries up to %d after the SnapshotIndex %d, and State.LastIndex is %d"), before.LastIndex, m.offset, st.LastIndex)
 	}
-	return c.pass(4)
-}
-
-func (c *cluster) remove() bool {
-	leader := c.leader()
-	gone := c.members[leader.id%3]
-	change := raft.ConfChange{Changes: []raft.ConfChangeSingle{{Type: raft.ConfChangeRemove, ID: gone.id}}}
-	index, _, err := leader.core.ProposeConfChange(c.now, &change)
-	if err != nil {
-		return leader.wrong("ProposeConfChange: it refused to remove n%d: %v", gone.id, err)
-	}
-	if !c.pass(4) {
-		return false
-	}
-	if leader.applied < index {
-		return leader.wrong("ProposeConfChange: it named entry %d, which was never handed out to be applied", index)
-	}
-	if conf := leader.core.ConfState(index); conf.IsMember(gone.id) || len(conf.Voters) != 2 {
-		return leader.wrong("ConfState(%d): that entry removed n%d, and the answer is %v", index, gone.id, conf.Voters)
-	}
-	return true
+	return m.turn() && m.checkMembers("after a restart")
 }

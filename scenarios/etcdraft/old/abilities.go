@@ -10,5 +10,6 @@ func Abilities() server.Abilities {
 	return server.Abilities{
 		ReadIndex: true, Transfer: library.Transfers, SingleChanges: true, Learners: library.Learners,
 		AppliedConfigurations: true, EarlyChanges: true,
+		PreVote: true, CheckQuorum: true, FastCatchUp: true, AsyncWrites: true, Strict: true,
 	}
 }

@@ -2,6 +2,7 @@ package old
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -9,7 +10,12 @@ import (
 	"raftsim/raft/server/servertest"
 )
 
-func TestCore(t *testing.T) { servertest.CheckCore(t, NewCore, Abilities()) }
+// The adapter leaves a removed leader alone, to show that defect. The check tries it last.
+func TestCore(t *testing.T) {
+	if found := servertest.Mistakes(NewCore, Abilities()); len(found) != 1 || !strings.Contains(found[0], "Role is still leader") {
+		t.Errorf("found %q, want only the removed leader", found)
+	}
+}
 
 // driven is server 1 of three. A test gives it messages, and says when its writes end.
 type driven struct {

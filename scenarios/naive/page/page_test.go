@@ -45,10 +45,13 @@ func (s step) namedRunOnly() []string {
 	return append([]string{"campaign", named[1], "--seeds", named[2]}, s.args[seeds+2:]...)
 }
 
-// steps returns the commands of the example, and raft.go as it is after each change.
+// nextFile stands between raft.go and adapter.go in the source of a stage.
+const nextFile = "\f"
+
+// steps returns the commands of the example, and the source as it is after each change.
 func steps(t *testing.T) (all []step, stages []string) {
 	t.Helper()
-	source := read(t, "../raft.go")
+	source := read(t, "../raft.go") + nextFile + read(t, "../adapter.go")
 	stages = append(stages, source)
 	for _, block := range strings.Split(page(t), "\n\n") {
 		if change, ok := strings.CutPrefix(block, "```diff\n"); ok {
@@ -77,7 +80,7 @@ func mend(t *testing.T, source, change string) string {
 		}
 	}
 	if n := strings.Count(source, before.String()); n != 1 {
-		t.Fatalf("raft.go has these lines %d times, and not once:\n%s", n, before.String())
+		t.Fatalf("the source has these lines %d times, and not once:\n%s", n, before.String())
 	}
 	return strings.Replace(source, before.String(), after.String(), 1)
 }
@@ -105,14 +108,14 @@ func build(t *testing.T, all []step, stages []string) (program string) {
 			continue
 		}
 		folder := fmt.Sprintf("stage%d", i)
+		raft, adapter, _ := strings.Cut(source, nextFile)
 		for name, text := range map[string]string{
-			"raft.go": source, "core.go": read(t, "../core.go"), "disk.go": read(t, "../disk.go"),
-			"export.go": "package main\n\nvar NewCore = newCore\n",
+			"raft.go": raft, "adapter.go": adapter, "export.go": "package main\n\nvar NewCore, Can = newCore, can\n",
 		} {
 			add(folder, name, strings.Replace(text, "package main", "package "+folder, 1))
 		}
 		imports += fmt.Sprintf("\t%q\n", "raftsim/scenarios/naive/page/"+folder)
-		cores += fmt.Sprintf("\t\t\"%d\": %s.NewCore,\n", i, folder)
+		cores += fmt.Sprintf("\t\t\"%d\": scenarios.With(%s.NewCore, %[2]s.Can),\n", i, folder)
 	}
 	add("stages", "main.go", `package main
 
@@ -120,14 +123,13 @@ import (
 	"os"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/raft/server"
 	"raftsim/scenarios"
 `+imports+`)
 
 func main() {
-	cores := map[string]server.NewCore{
+	cores := map[string][]scenarios.Scenario{
 `+cores+`	}
-	cli.Run(scenarios.With(cores[os.Getenv("STAGE")], server.Abilities{})...)
+	cli.Run(cores[os.Getenv("STAGE")]...)
 }
 `)
 	text, err := json.Marshal(overlay)
@@ -149,7 +151,7 @@ func main() {
 // leaves out the other runs of a campaign.
 func TestCommandsOfThePage(t *testing.T) {
 	all, stages := steps(t)
-	if len(stages) < 7 {
+	if len(stages) <= 12 {
 		t.Errorf("the page mends %d mistakes", len(stages)-1)
 	}
 	program := build(t, all, stages)
@@ -165,9 +167,6 @@ func TestCommandsOfThePage(t *testing.T) {
 			cmd := exec.Command(program, args...)
 			cmd.Dir = t.TempDir()
 			cmd.Env = append(os.Environ(), fmt.Sprintf("STAGE=%d", s.mended))
-			if err := os.CopyFS(filepath.Join(cmd.Dir, "simrun-out"), os.DirFS("testdata")); err != nil {
-				t.Fatal(err)
-			}
 			out, _ := cmd.Output() // a violation has an exit code of its own
 			rest := "\n" + string(out)
 			for _, part := range s.parts {
@@ -178,5 +177,20 @@ func TestCommandsOfThePage(t *testing.T) {
 				rest = after
 			}
 		})
+	}
+}
+
+// The patch of the tutorial has exactly the changes of the page.
+func TestPatchHasAllFixes(t *testing.T) {
+	_, stages := steps(t)
+	source := stages[0]
+	hunks := regexp.MustCompile(`(?m)^(@@|diff |index |--- |\+\+\+ ).*\n`).Split(read(t, "../testdata/fixes.patch"), -1)
+	for _, hunk := range hunks {
+		if hunk != "" {
+			source = mend(t, source, hunk)
+		}
+	}
+	if source != stages[len(stages)-1] {
+		t.Error("testdata/fixes.patch differs from the changes in README.md")
 	}
 }
