@@ -20,11 +20,11 @@ func (v Violation) Identity() string {
 	return v.Signature() + markSeparator + v.Mark
 }
 
-// HasIdentity reports whether a violation has an identity, had it in an earlier version, or has a missing sync with it.
+// HasIdentity reports whether a violation has an identity, had it in an earlier version, or has a cause with it.
 // ClockMark does not count, because only a further run can add it.
 func (v Violation) HasIdentity(identity string) bool {
 	identity = WithoutClock(identity)
-	others := []string{v.Former, v.Previous, v.Earlier, v.MissingSync.Identity}
+	others := []string{v.Former, v.Previous, v.Earlier, v.MissingSync.Identity, v.Race.Identity}
 	isOther := slices.Contains(others, identity) || strings.Contains(v.Older, "\t"+identity+"\n")
 	return identity != "" && isOther || identity == WithoutClock(v.Identity())
 }

@@ -104,6 +104,8 @@ type Violation struct {
 	Older string `json:",omitempty"`
 	// MissingSync is the cause, if an experiment with real servers has found one.
 	MissingSync MissingSync `json:",omitzero"`
+	// Race is the cause, if such an experiment has found that the violation needs a held goroutine.
+	Race Race `json:",omitzero"`
 	// Callers has a line for each stack that led to the call of a missing sync, or to the locks that stop a cluster:
 	// "main.store < main.put". OtherCallers has the similar stacks that the program also has.
 	Callers      string `json:",omitempty"`
@@ -174,6 +176,16 @@ type MissingSync struct {
 	IsUnchecked bool `json:"unchecked,omitempty"`
 	// InTrial says that the violation is from a trial in which other calls were durable. It need not have a cause.
 	InTrial bool `json:"in_trial,omitempty"`
+}
+
+// Race is a goroutine that was held while its server changed. Without that hold, the violation goes away.
+type Race struct {
+	Identity  string `json:"identity,omitempty"`  // of the finding; "" if the symptom names it
+	Node      uint64 `json:"node,omitempty"`      // the server
+	Function  string `json:"function,omitempty"`  // in which it was held
+	Position  string `json:"position,omitempty"`  // its file, with its package, and the line
+	Gap       string `json:"gap,omitempty"`       // for people: "before it takes a lock in main.f (main.go:12)"
+	Meanwhile string `json:"meanwhile,omitempty"` // for people: "n2 won an election"
 }
 
 // Harm has the facts behind the mark and the detail of a violation.

@@ -22,8 +22,8 @@ func (k *Known) LimitFor(scenario string, res *scenarios.Result, usual further.L
 	accepted, now := *res, time.Now()
 	k.Accept(scenario, &accepted, now)
 	needsTrials := func(e KnownEntry) bool {
-		isOfSyncs := names.IsAbout(e.Rule, names.RuleMissingSync)
-		return e.holds(now) && (e.Scenario == "" || e.Scenario == scenario) && (isOfSyncs || names.NeedsClock(e.Finding) || e.Detail != "")
+		isOfCauses := names.IsAbout(e.Rule, names.RuleMissingSync) || names.IsAbout(e.Rule, names.RuleRace)
+		return e.holds(now) && (e.Scenario == "" || e.Scenario == scenario) && (isOfCauses || names.NeedsClock(e.Finding) || e.Detail != "")
 	}
 	if accepted.Verdict != scenarios.Violation || slices.ContainsFunc(k.Entries(), needsTrials) {
 		return further.All

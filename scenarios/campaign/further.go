@@ -36,7 +36,7 @@ func (c *collector) split(h hit) fingerprint.Fingerprint { return c.usual.Split(
 
 // choose gives a further run of the finding at a position of Summary.Findings its chance of a seed file.
 func (c *collector) choose(at int, run Run, res *scenarios.Result) {
-	if names.IsMissingSync(run.Identity) { // its runs differ in their symptoms, and have one cause
+	if names.IsOfTrials(run.Identity) { // its runs differ in their symptoms, and have one cause
 		return
 	}
 	c.hits[at] = fingerprint.Choose(append(c.hits[at], hit{Run: run, Result: essence(res)}), c.split)

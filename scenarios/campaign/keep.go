@@ -64,7 +64,7 @@ func (w Written) Text(cat *scenarios.Catalogue, file string, h Hints) ([]byte, e
 	program, _ := cat.BuildOf(c) // the run has reported an error
 	expect := scenarios.Expect{Verdict: res.Verdict, Signature: res.Signature, Digest: res.Digest, Steps: res.Steps, Program: program, Similar: w.Similar}
 	primary, _ := res.Primary()
-	expect.Cause = primary.MissingSync.Identity
+	expect.Cause = names.OfTrials(primary)
 	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == res.Signature }); at >= 0 {
 		found := res.Violations[at]
 		expect.Identity, expect.Test, expect.Tests = found.Identity(), found.Test, found.Tests

@@ -124,7 +124,7 @@ func CheckRule(cat *scenarios.Catalogue, rule string) error {
 		return err
 	}
 	some := slices.ContainsFunc(builtinRules(), func(r checker.Rule) bool { return names.IsAbout(rule, r.Signature()) })
-	some = some || rule == names.RuleMissingSync
+	some = some || rule == names.RuleMissingSync || rule == names.RuleRace
 	if _, ok := checker.RuleOf(rule); ok || some || !strings.Contains(rule, "/") || cat != nil && hasOwnRules(cat) {
 		return nil
 	}

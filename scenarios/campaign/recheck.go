@@ -100,7 +100,7 @@ func (r *Replayed) SimilarRun() *shrink.Result {
 // the workers and the most runs. If the count fails, or ctx is done, the runs until then count.
 func CountSimilar(ctx context.Context, c shrink.Config, r *shrink.Result) {
 	c.Case, c.Signature, c.Identity = r.Case, r.Signature, r.Identity
-	if names.IsMissingSync(r.Identity) { // similar runs follow the symptom
+	if names.IsOfTrials(r.Identity) { // similar runs follow the symptom
 		res, err := Guarded(c.Catalogue, r.Case, scenarios.RunOptions{Stop: untilDone{ctx}, NoRemarks: true}, 0)
 		if err != nil || !has(res, r.Identity) {
 			return

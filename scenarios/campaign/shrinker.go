@@ -127,7 +127,7 @@ func (s *shrinker) shrink(k Kept) Kept {
 // which another cause can share.
 func (s *shrinker) withCause(cat *scenarios.Catalogue, k Kept, found []*shrink.Result) []*shrink.Result {
 	const mostTries = 3
-	if !names.IsMissingSync(k.Identity) && !names.NeedsClock(k.Identity) {
+	if !names.IsOfTrials(k.Identity) && !names.NeedsClock(k.Identity) {
 		return found
 	}
 	sameCause := names.Entry{Finding: k.Identity}
@@ -230,7 +230,7 @@ func (s *shrinker) fromSeed(ctx context.Context, config shrink.Config, k Kept) (
 	}
 	if k.isBehind || k.isAlone {
 		made = k.Written.Case
-	} else if !names.IsMissingSync(k.Identity) {
+	} else if !names.IsOfTrials(k.Identity) {
 		config.Identity = "" // the first violation of the rule that is not known
 	}
 	return smallest(ctx, s.of(config, made), s.config.Set, s.config.Hang)

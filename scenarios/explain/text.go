@@ -115,7 +115,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	p := &page{Writer: w, TextOptions: o, places: make(map[string]string)}
 	p.head("What broke")
 	broken := e.Violation
-	broken.Detail, broken.MissingSync = e.headline(p), checker.MissingSync{}
+	broken.Detail, broken.MissingSync, broken.Race = e.headline(p), checker.MissingSync{}, checker.Race{}
 	isBrief := e.real && !o.All
 	if isBrief {
 		broken.Step = 0

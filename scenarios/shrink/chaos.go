@@ -21,6 +21,7 @@ const (
 // bug is not in them.
 func (s *search) fewestInChaos() {
 	s.cutAtViolation()
+	s.fewerRounds()
 	s.tryWithout(s.settingsOfServers())
 	s.onlyEvidence()
 	s.tryWithout(s.faults())

@@ -291,7 +291,9 @@ func (s *similar) idle(struck []bool) (idle []sim.Disturbance) {
 		}
 	}
 	if idle = slices.DeleteFunc(idle, func(d sim.Disturbance) bool { return delayed[d.Alias] }); 10*len(idle) <= faults {
-		return slices.DeleteFunc(idle, func(d sim.Disturbance) bool { return s.vocabulary.Spec(d.Key.Purpose()).Name != "goroutine" })
+		return slices.DeleteFunc(idle, func(d sim.Disturbance) bool {
+			return !slices.Contains([]string{"goroutine", nameOfHolds}, s.vocabulary.Spec(d.Key.Purpose()).Name)
+		})
 	}
 	return idle
 }

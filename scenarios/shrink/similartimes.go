@@ -39,7 +39,7 @@ func (s *similar) hasFixedTimes() bool {
 }
 
 func (s *similar) hasTime(d sim.Disturbance) bool {
-	return s.timed(&d) && !d.Value.Calm() || s.is(d, sim.ClassOperation) && d.Value.At > 0
+	return s.timed(&d) && !d.Value.Calm() && !s.isHold(d) || s.is(d, sim.ClassOperation) && d.Value.At > 0
 }
 
 // measureStart sets the moment from which the times of the case count, as this build has it.

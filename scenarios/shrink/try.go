@@ -206,11 +206,11 @@ func (s stopper) Stopped() bool { return s.Err() != nil }
 // find returns the position of the first violation that has the rule and the identity and is not known, or -1.
 func (s *search) find(res *scenarios.Result) int {
 	all := res.Violations
-	if !names.IsMissingSync(s.config.Identity) { // otherwise an entry for the symptom would seem to cover it, because tries name no cause
+	if !names.IsOfTrials(s.config.Identity) { // otherwise an entry for the symptom would seem to cover it, because tries name no cause
 		all = s.config.counting(res).Violations
 	}
 	for _, v := range all {
-		hasRule := v.Signature() == s.signature || names.IsMissingSync(s.identity)
+		hasRule := v.Signature() == s.signature || names.IsOfTrials(s.identity)
 		if hasRule && !v.MissingSync.InTrial && (s.identity == "" || v.HasIdentity(s.identity)) {
 			return slices.Index(res.Violations, v)
 		}

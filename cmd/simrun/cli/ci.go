@@ -201,7 +201,7 @@ func (v *Violation) line() string {
 	if v.Step != 0 {
 		where = append(where, fmt.Sprintf("step %d", v.Step))
 	}
-	return strings.TrimPrefix(strings.Join(where, ", ")+": "+v.Detail, ": ") + strings.TrimSuffix("\n"+names.Cause(checker.Violation{MissingSync: v.MissingSync}), "\n") + strings.TrimSuffix("\n"+v.Limitations, "\n")
+	return strings.TrimPrefix(strings.Join(where, ", ")+": "+v.Detail, ": ") + strings.TrimSuffix("\n"+names.Cause(checker.Violation{MissingSync: v.MissingSync, Race: v.Race}), "\n") + strings.TrimSuffix("\n"+v.Limitations, "\n")
 }
 
 // joined joins lines. What the application wrote in them stays in its line.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -65,7 +66,7 @@ func (a *app) findingDetails(s *campaign.Summary, e entry, f *campaignFlags) str
 	if page := f.written[e.File]; page != "" {
 		wrapWords(w, "  ", "    ", []string{"page:", page})
 	}
-	if !isBrief || v.MissingSync.Identity == "" { // all runs of a missing sync have the same bug
+	if !isBrief || names.OfTrials(v) == "" { // all runs of such a cause have the same bug
 		writeFurther(w, furtherCases(s, e.Finding))
 	}
 	if isBrief {

@@ -92,6 +92,8 @@ type Violation struct {
 	Identity  string `json:"identity,omitempty"` // the signature, and what tells the violation from others of its rule
 	// MissingSync is the cause, if an experiment has found one.
 	MissingSync checker.MissingSync `json:"missing_sync,omitzero"`
+	// Race is the held goroutine that the violation needs, if an experiment has found one.
+	Race checker.Race `json:"race,omitzero"`
 	// IsCutShort says that the search for that cause has not come to its end.
 	IsCutShort bool `json:"cut_short,omitempty"`
 	// Limitations is checker.Violation.Limitations.
@@ -369,7 +371,7 @@ func runReport(c *scenarios.Case, res *scenarios.Result, counters []campaign.Cou
 
 func violation(v checker.Violation) Violation {
 	return Violation{Property: v.Property.Name(), Signature: v.Signature(), Step: v.Step, AtNS: v.At, Node: v.Node, Detail: v.Detail, Identity: v.Identity(),
-		MissingSync: v.MissingSync, IsCutShort: v.Parts.IsCutShort, Limitations: v.Limitations}
+		MissingSync: v.MissingSync, Race: v.Race, IsCutShort: v.Parts.IsCutShort, Limitations: v.Limitations}
 }
 
 func countMap(counters []campaign.Counter) map[string]uint64 {

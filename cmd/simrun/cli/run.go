@@ -298,7 +298,7 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 	if name := names.Of(primary); name != primary.Signature() {
 		wrap(w, "  finding: ", "    ", sim.Printable(name))
 	}
-	if primary.MissingSync.Identity != "" {
+	if names.OfTrials(primary) != "" {
 		wrap(w, "  symptom: ", "    ", sim.Printable(primary.Identity()))
 	}
 }

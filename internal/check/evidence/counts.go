@@ -34,6 +34,8 @@ type Counts struct {
 	// DiskCalls has the first mostDiskCalls crash points that the servers have reached during the faults. It counts the power
 	// losses while a goroutine was paused there, or the kills if the file permits no power loss.
 	DiskCalls ByName `json:"disk_calls,omitempty"`
+	// Holds has as many gaps in their code, each by a short hash. It counts the holds in each.
+	Holds ByName `json:"holds,omitempty"`
 	// Unreached has the functions whose writes to the disk no run has reached, in the order of their names.
 	Unreached []Unreached `json:"unreached,omitempty"`
 	Snapshots Snapshots   `json:"snapshots,omitzero"`
@@ -201,6 +203,8 @@ func (c *Counts) Add(other *Counts) {
 	c.SameBuilds = max(c.SameBuilds, other.SameBuilds)
 	c.DiskCalls.merge(other.DiskCalls)
 	c.DiskCalls = c.DiskCalls[:min(len(c.DiskCalls), mostDiskCalls)]
+	c.Holds.merge(other.Holds)
+	c.Holds = c.Holds[:min(len(c.Holds), mostDiskCalls)]
 	c.WithUpgrade += other.WithUpgrade
 	c.Upgraded += other.Upgraded
 	c.Waited += other.Waited

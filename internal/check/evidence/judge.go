@@ -295,6 +295,9 @@ func sentenceOfServers(c *Counts) string {
 	} else if len(c.DiskCalls) > 0 {
 		parts = append(parts, fmt.Sprintf("%d of %s covered", len(struck), Counted(uint64(len(c.DiskCalls)), "crash point")))
 	}
+	if len(c.Holds) > 0 {
+		parts = append(parts, c.HoldItem())
+	}
 	if c.WatchedLeader > 0 && c.ManyServers > 0 {
 		parts = append(parts, Counted(c.LeaderChanges, "change")+" of the leader")
 	}

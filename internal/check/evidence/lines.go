@@ -1,6 +1,9 @@
 package evidence
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
 
 // Lines returns a verdict and a control for people. Both may be nil.
 func Lines(v *Verdict, control *Control) (lines []string) {
@@ -34,6 +37,11 @@ func (v *Verdict) GapLines() (lines []string) {
 		lines = append(lines, "no evidence: "+g.String())
 	}
 	return lines
+}
+
+// HoldItem says how many of the gaps have had a hold.
+func (c *Counts) HoldItem() string {
+	return fmt.Sprintf("goroutines held in %d of %s", c.Holds.Occurred(), Counted(len(c.Holds), "gap"))
 }
 
 // Unstruck returns the crash points for which Counts.DiskCalls has no crash. v may be nil.

@@ -28,7 +28,7 @@ const (
 // HasCause reports whether a name says which code is wrong. Any other name has only a symptom, which another bug can share.
 func HasCause(name string) bool {
 	_, mark := checker.SplitIdentity(name)
-	return IsMissingSync(name) && strings.Contains(mark, " in ") || strings.HasPrefix(mark, deadlock)
+	return IsMissingSync(name) && strings.Contains(mark, " in ") || strings.HasPrefix(mark, deadlock) || IsRace(name)
 }
 
 // IsOfLocks reports whether a name is that of locks which stop a cluster.
@@ -90,7 +90,7 @@ func CauseOrLocks(v checker.Violation) string {
 	if v.MissingSync.Call != "" || v.Parts.Locks == "" {
 		return Cause(v)
 	}
-	return sim.Printable(v.Parts.Locks) + "."
+	return sim.Printable(v.Parts.Locks) + "." + prefixed(" ", Cause(v))
 }
 
 // calledBy names the callers that are not among the functions.
@@ -219,13 +219,16 @@ func (f Frame) name() string {
 	return panicstack.NameWithClosure(strings.Replace(f.Function, f.Package, strings.ReplaceAll(f.Package, "-", "_"), 1)) // it cuts at a hyphen
 }
 
-// Cause says which sync is missing, or from which state a server cannot recover. It may return "".
+// Cause says which sync is missing, from which state a server cannot recover, or which goroutine was held. It may return "".
 func Cause(v checker.Violation) string {
 	m := v.MissingSync
 	if m.IsRecovery {
 		return sim.Printable(fmt.Sprintf("The server cannot recover from the state of %s before the %s%s. The power loss of n%d at %v undoes that call. "+
 			"A sync alone cannot fix this, because the run fails in the same way if n%[4]d is killed just before the call.",
 			m.Path, m.Call, prefixed(" in ", m.Stack), m.Node, sim.Time(m.At)))
+	}
+	if race := briefRace(v.Race); race != "" {
+		return "The failure goes away without this hold: " + race + "."
 	}
 	if m.Identity == "" {
 		return ""
@@ -235,13 +238,14 @@ func Cause(v checker.Violation) string {
 }
 
 // BriefCause is Cause without the experiment. The sync can belong to any function of the stack.
-func BriefCause(m checker.MissingSync) string {
+func BriefCause(v checker.Violation) string {
+	m := v.MissingSync
 	if m.IsRecovery {
 		return sim.Printable(fmt.Sprintf("the server cannot recover from the state of %s before the %s%s; a kill at that point has the same effect, so a sync alone cannot fix this",
 			m.Path, m.Call, prefixed(" in ", m.Stack)))
 	}
 	if m.Identity == "" {
-		return ""
+		return briefRace(v.Race)
 	}
 	return sim.Printable(fmt.Sprintf("no sync of the %s after the %s of %s%s", m.Needs, m.Call, m.Path, prefixed(" in ", m.Stack)))
 }

@@ -32,11 +32,15 @@ func (e Entry) LacksLimits() bool {
 func (e Entry) Names(v checker.Violation) bool { return e.Finding == Listed(Of(v)) }
 
 // Covers reports whether an entry applies to a violation. One from an earlier release covers all that it did there.
-// The entry for a symptom also covers the runs in which that needs a wrong clock.
+// The entry for a symptom also covers the runs in which that needs a wrong clock, or a held goroutine.
 func (e Entry) Covers(v checker.Violation) bool {
-	if NeedsClock(e.Finding) {
+	switch {
+	case NeedsClock(e.Finding), IsRace(e.Finding):
 		return e.Names(v)
+	case e.Rule == RuleRace:
+		return v.Race.Identity != ""
 	}
+	v.Race = checker.Race{}
 	if In(v, Commit6f751d4e) != "" {
 		v = withoutClock(v)
 	}

@@ -1,6 +1,6 @@
 // Package names gives each finding its name, knows its names in earlier releases, and decides which stored name means it.
 //
-// A violation has a symptom, whose name is checker.Violation.Identity. If an experiment has found a missing sync, that cause
+// A violation has a symptom, whose name is checker.Violation.Identity. If an experiment has found a missing sync or a race, that cause
 // names the finding, so all its symptoms count together. Shrinking and similar runs follow the symptom.
 //
 // If a change renames findings that a release has printed, add a row for that release to [releases], raise [Version], and
@@ -54,7 +54,10 @@ var releases = [...]release{
 }
 
 // Of returns the name of the finding that a violation belongs to: that of its cause, or else that of its symptom.
-func Of(v checker.Violation) string { return cmp.Or(v.MissingSync.Identity, v.Identity()) }
+func Of(v checker.Violation) string { return cmp.Or(OfTrials(v), v.Identity()) }
+
+// OfTrials returns the name of the cause that further runs have found, or "".
+func OfTrials(v checker.Violation) string { return cmp.Or(v.MissingSync.Identity, v.Race.Identity) }
 
 // In returns the name that a release gave to a violation, or "" if the next release has the same.
 func In(v checker.Violation, r Release) string {

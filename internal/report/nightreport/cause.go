@@ -70,7 +70,7 @@ func causes(findings []Finding, t *store.Tally) (all []cause) {
 		if alone.harm == summary.FailedTest { // all have the same needs, and the tests of a run are independent
 			continue
 		}
-		if names.IsMissingSync(f.Identity) { // all need a power loss, and trials have told them apart
+		if names.IsOfTrials(f.Identity) { // all need a power loss or a hold, and trials have told them apart
 			continue
 		}
 		for _, shared := range append(f.needs(), f.Identity, companion(f, t)) {

@@ -107,7 +107,7 @@ func (c cause) brief() (items []string) {
 	if needs := c.needs(); len(needs) > 1 {
 		items = append(items, needs...)
 	}
-	if !names.IsMissingSync(lead.Identity) { // all its runs have the same bug
+	if !names.IsOfTrials(lead.Identity) { // all its runs have the same bug
 		items = append(items, c.further()...)
 	}
 	return append(items, lead.standing())

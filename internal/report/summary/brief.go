@@ -21,7 +21,7 @@ func Brief(v checker.Violation) (items []string) {
 			items = append(items, title+sim.Printable(text))
 		}
 	}
-	add(CauseTitle, cmp.Or(names.BriefCause(v.MissingSync), v.Parts.Locks))
+	add(CauseTitle, cmp.Or(names.BriefCause(v), v.Parts.Locks))
 	add(symptom(v))
 	for line := range strings.Lines(v.Limitations) {
 		add("note: ", line)
@@ -34,9 +34,9 @@ func symptom(v checker.Violation) (title, text string) {
 	const seen = "seen: "
 	m, detail := v.MissingSync, v.WithoutRemark().Detail
 	switch {
-	case v.Parts.Locks != "" && m.Identity == "":
+	case v.Parts.Locks != "" && names.BriefCause(v) == "":
 		return seen, names.AfterLocks(v.WithoutRemark())
-	case m.Identity != "" && !m.InTrial && v.Parts.Headline != "":
+	case names.OfTrials(v) != "" && !m.InTrial && v.Parts.Headline != "":
 		return seen, v.Parts.Headline + v.Parts.Advice
 	case v.Rule == "not-linearizable" && !m.InTrial && v.Parts.Advice == "" && v.Parts.Headline != "":
 		return seen, "a response that fits no order of the clients' operations"

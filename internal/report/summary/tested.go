@@ -48,6 +48,7 @@ func (s *Summary) ofServers(c *evidence.Counts) (items []string) {
 		points += fmt.Sprint(" of ", len(c.DiskCalls))
 	}
 	addIf(len(c.DiskCalls) > 0, points)
+	addIf(len(c.Holds) > 0, c.HoldItem())
 	addIf(c.WatchedLeader > 0 && c.ManyServers > 0, evidence.Counted(c.LeaderChanges, "leader change"))
 	addIf(len(c.LoggedTerms) > 0, evidence.Counted(c.CheckedTerms, "term")+" checked")
 	addIf(c.WithUpgrade > 0, fmt.Sprintf("%d of %s started the new build", c.Upgraded, evidence.Counted(c.WithUpgrade, "run")))

@@ -75,6 +75,7 @@ type finding struct {
 	Limitations string              `json:"limitations,omitempty"`
 	Parts       checker.Parts       `json:"parts,omitzero"`
 	MissingSync checker.MissingSync `json:"missing_sync,omitzero"`
+	Race        checker.Race        `json:"race,omitzero"`
 }
 
 type evidence struct {

@@ -284,6 +284,8 @@ func (s *finding) finding() (record.Finding, error) {
 	}}
 	f.MissingSync = s.MissingSync
 	f.MissingSync.Identity = sim.Printable(f.MissingSync.Identity)
+	f.Race = s.Race
+	f.Race.Identity = sim.Printable(f.Race.Identity)
 	f.Parts = cmp.Or(s.Parts, olderParts(&f.Violation))
 	f.Parts.Headline = sim.Printable(f.Parts.Headline)
 	f.Parts.Operations, f.Parts.OnCase = sim.Printable(f.Parts.Operations), sim.Printable(f.Parts.OnCase)

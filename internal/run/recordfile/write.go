@@ -50,7 +50,7 @@ func headerOf(r *record.Record) *header {
 			}
 		}
 		h.Findings = append(h.Findings, finding{
-			f.Signature(), f.Step, f.At, f.Node, f.Detail, f.Promise, against, f.Shows, f.Contradicts, f.Mark, f.Limitations, f.Parts, f.MissingSync,
+			f.Signature(), f.Step, f.At, f.Node, f.Detail, f.Promise, against, f.Shows, f.Contradicts, f.Mark, f.Limitations, f.Parts, f.MissingSync, f.Race,
 		})
 	}
 	for i := range r.Given {

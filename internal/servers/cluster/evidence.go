@@ -69,7 +69,7 @@ func (w *world) evidence() evidence.Counts {
 	c.Unconfirmed = w.counts.unconfirmed
 	c.WithoutFind = evidence.One(w.mayReplace() && !w.readsMembers())
 	c.WithUnwatchedEnd = evidence.One(w.unwatchedEnd)
-	c.DiskCalls = w.nemesis.CrashPoints()
+	c.DiskCalls, c.Holds = w.nemesis.CrashPoints(), w.nemesis.Gaps()
 	w.addUnreached(&c)
 	w.workload.AddEvidence(&c)
 	w.addJumpEvidence(&c)

@@ -94,6 +94,9 @@ func (n *node) winElection(group string) {
 	w.queue(w.nemesis.Leads(n.Proc))
 	w.workload.Bulk.Leads(n.Proc)
 	n.noteWinnerForSetups(group)
+	if w.knownLeader() != 0 {
+		n.noteForHolds("won an election", true)
+	}
 	if isNewLeader {
 		w.countLeader(n.Proc)
 		w.led()

@@ -88,6 +88,7 @@ func (n *node) logged(l *life, line []byte) {
 	hash := hashOfLine(line)
 	n.noteKindOfLine(l, hash)
 	n.noteFirstLine(l, line, hash)
+	l.noteLineForHolds(line)
 	words := func() string { return string(bytes.Join(slices.Collect(template(line)), []byte(" "))) }
 	n.world.queue(n.world.nemesis.Logged(n.Proc, hash, words))
 }

@@ -21,6 +21,7 @@ import (
 	"sync"
 
 	"raftsim/checker"
+	"raftsim/faults"
 	"raftsim/internal/check/names"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/servers/workload"
@@ -91,6 +92,7 @@ type tried struct {
 	*syncTrial
 	shows      []shown
 	hasVerdict bool
+	outlasted  faults.Side // see run
 }
 
 // shownIn dates the violations of the last run.
@@ -291,6 +293,9 @@ type experiment struct {
 	causes  []blamed            // by violation
 	further []checker.Violation // that only trials show
 
+	race       checker.Race
+	alsoOfRace []int // the positions of its violations
+
 	isCutShort bool
 }
 
@@ -417,6 +422,7 @@ type experimentKey struct {
 	programs   *System
 	digest     uint64
 	violations int
+	isOfHolds  bool
 }
 
 type experimentCache struct {

@@ -106,11 +106,12 @@ func forFurtherRun(c runs.Config) runs.Config {
 
 // difference is what a further run does differently.
 type difference struct {
-	onlyExt4 bool
-	leftOut  sim.Purpose // its lines have no effect
-	trial    *syncTrial
-	clocks   clockTrial
-	livesOn  lifeID // no kill ends its grace time
+	onlyExt4  bool
+	leftOut   sim.Purpose // its lines have no effect
+	trial     *syncTrial
+	clocks    clockTrial
+	holdTrial *holdTrial
+	livesOn   lifeID // no kill ends its grace time
 
 	diversion *workload.Diversion
 }

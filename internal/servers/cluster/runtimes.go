@@ -139,7 +139,8 @@ func (w *world) rename(stall sim.Key, old *native.Place) {
 
 // lacks is a scenarios.Description.Lacks.
 func (s *System) lacks(d sim.Disturbance) string {
-	if d.Key.Purpose() != nemesis.PurposeGoroutine || s.lackedFunction(d.Value.Text) == "" {
+	hasPlace := d.Key.Purpose() == nemesis.PurposeGoroutine || d.Key.Purpose() == nemesis.PurposeHold
+	if !hasPlace || s.lackedFunction(d.Value.Text) == "" {
 		return ""
 	}
 	s, _ = s.withUpgrades() // a run that needs them reports the error

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/faults"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
@@ -50,9 +51,14 @@ func (n *node) terminate(down time.Duration) {
 	n.life.stopping, n.life.down, n.life.ready = true, down, false
 	w.unsettle(0)
 	w.note(n.Proc, kind.Signalled, "gets SIGTERM", "signal", "SIGTERM", "mark", 1)
+	n.noteForHolds("got SIGTERM", false)
 	n.life.process.Signal(native.SIGTERM)
-	k := &w.stage.Kernel
-	k.ScheduleTimer(sim.Event{At: k.Now().Add(grace(w.file)), To: n.Proc, Kind: eventGraceOver, Payload: uint32(n.lives)})
+	n.beginGrace()
+}
+
+func (n *node) beginGrace() {
+	k := &n.world.stage.Kernel
+	k.ScheduleTimer(sim.Event{At: k.Now().Add(grace(n.world.file)), To: n.Proc, Kind: eventGraceOver, Payload: uint32(n.lives)})
 }
 
 // grace returns the time from SIGTERM to the kill. It leaves most of the recovery to the next start.
@@ -61,6 +67,10 @@ func grace(f *clusterfile.File) time.Duration { return min(10*f.Timeout, f.Recov
 // endGrace kills a process that still runs after SIGTERM.
 func (n *node) endGrace() {
 	w, id := n.world, lifeID{server: n.Proc, life: n.lives}
+	if n.letGoOn(anyHeld) { // a hold must not use up that time
+		n.beginGrace()
+		return
+	}
 	if w.livesOn == id {
 		w.stage.End()
 		return
@@ -76,6 +86,7 @@ func (n *node) endGrace() {
 		}
 	}
 	w.counts.forced++
+	w.outlasted |= faults.SideOf(n.Proc)
 	w.note(n.Proc, kind.Signalled, fmt.Sprintf("gets SIGKILL, because it still runs %v after SIGTERM", grace(w.file)), "signal", "SIGKILL", "mark", 1)
 	n.kill(stage.Crashed, n.life.down)
 }

@@ -72,7 +72,7 @@ func (p *planner) anyPermitted(choices ...Steps) Steps {
 
 func oldLeaderFault() ownFault {
 	return ownFault{spec: sim.Spec{
-		Purpose: PurposeOldLeader, Name: "ask-old-leader", Fault: true, Timed: true, Fields: sim.FieldOrdinal, Value: setupFormat{words: stepsOfOldLeader},
+		Purpose: PurposeOldLeader, Name: "ask-old-leader", Fault: true, Timed: true, Fields: sim.FieldOrdinal, Value: setupFormat{words: stepsOfOldLeader, hasAlternatives: true},
 		Doc: "the leader is stopped during a read; after another one has acknowledged a write, it gets a read, and then its old packets",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			stop := SetupOf(d.Value).text(map[Steps]string{0: "cut off", Pause: "paused", Suspend: "suspended"})

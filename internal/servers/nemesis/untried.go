@@ -46,6 +46,9 @@ func UntriedSetups(f *clusterfile.File) (all []Untried) {
 	}
 	add("ask-old-leader", oldLeader.needs, keys)
 	add("elect", winners.needs, keys)
+	if hasGoServer(f) {
+		add("hold-goroutine", races.needs, keys)
+	}
 	add("take-holders", needsOfHolders, "needs the model kv, register or log, and one Raft group")
 	return all
 }

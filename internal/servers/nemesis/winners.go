@@ -78,7 +78,7 @@ func (p *planner) drawWork() Steps {
 
 func electFault() ownFault {
 	return ownFault{spec: sim.Spec{
-		Purpose: PurposeElect, Name: "elect", Fault: true, Timed: true, Fields: sim.FieldOrdinal, Value: setupFormat{words: stepsOfElect},
+		Purpose: PurposeElect, Name: "elect", Fault: true, Timed: true, Fields: sim.FieldOrdinal, Value: setupFormat{words: stepsOfElect, hasAlternatives: true},
 		Doc:   "the term of the leader ends, a chosen server gets help to win the election, and the clients ask it",
 		Words: electWords,
 	}}

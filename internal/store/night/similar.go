@@ -21,7 +21,7 @@ import (
 // searchFor returns the configuration of a search for the finding of a replay.
 func (s *Shard) searchFor(r *Replayed) shrink.Config {
 	identity := r.Identity
-	if names.IsMissingSync(identity) { // similar runs follow the symptom
+	if names.IsOfTrials(identity) { // similar runs follow the symptom
 		identity = r.symptom
 	}
 	signature, _ := checker.SplitIdentity(identity)

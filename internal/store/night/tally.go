@@ -66,7 +66,9 @@ func nameOf(v checker.Violation) string { return sim.Printable(names.Of(v)) }
 func (s *Shard) noteFormer(v checker.Violation) {
 	name, past := nameOf(v), names.PastOf(v)
 	if m := v.MissingSync; m.Call != "" {
-		s.tally.Add(&store.Tally{Callers: map[string]string{name: m.Callers}, Causes: map[string]string{name: names.BriefCause(m)}})
+		s.tally.Add(&store.Tally{Callers: map[string]string{name: m.Callers}, Causes: map[string]string{name: names.BriefCause(v)}})
+	} else if v.Race.Gap != "" {
+		s.tally.Add(&store.Tally{Causes: map[string]string{name: names.BriefCause(v)}})
 	}
 	if names.HasCallers(name) {
 		s.tally.Add(&store.Tally{Limits: map[string]names.Limits{name: names.LimitsOf(v)}})

@@ -1,0 +1,232 @@
+package cluster
+
+// This file finds the hold that a failure needs. A trial repeats the run without some holds, so it equals the run up to the first of
+// them. Trials first find the last round whose holds the failure needs, and then the fewest holds of that round. Any change can make a rare
+// failure go away. So both results must also hold in a placebo trial, which begins that round some milliseconds later.
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/check/names"
+	"raftsim/internal/servers/nemesis"
+	runs "raftsim/scenarios/world"
+	"raftsim/sim"
+)
+
+// These bound the experiment with one run.
+const (
+	mostHoldTrials = 24
+	holdPlacebos   = 3
+)
+
+// holdTrial says which holds a further run has. All its methods take nil for the run itself.
+type holdTrial struct {
+	round     uint32    // the earlier rounds have all their holds, and the later ones have none
+	kept      []sim.Key // of that round
+	placebo   int
+	lastRound uint32 // the setups after it are left out
+}
+
+func (t *holdTrial) drops(h nemesis.Hold) bool {
+	return t != nil && nemesis.RoundOf(h.Line.Key) >= t.round && !slices.Contains(t.kept, h.Line.Key)
+}
+
+func (t *holdTrial) delayOf(round uint32) time.Duration {
+	if t == nil || round != t.round {
+		return 0
+	}
+	return time.Duration(t.placebo) * placeboDelay
+}
+
+// isOver reports whether the trial has played its last round.
+func (t *holdTrial) isOver(played []playedSetup) bool {
+	return t != nil && slices.ContainsFunc(played, func(s playedSetup) bool { return s.number == t.lastRound })
+}
+
+// playedSetup is a line that has begun.
+type playedSetup struct {
+	number uint32
+	at     sim.Time
+}
+
+// holdSearch makes the trials for one violation.
+type holdSearch struct {
+	world      *world
+	vocabulary *sim.Vocabulary
+	config     runs.Config
+	supervisor *supervised
+	target     shown
+	lastRound  uint32
+	trials     int
+	isCutShort bool
+	err        error
+}
+
+// nameByHolds adds the race to the violations that need a hold. One run seldom has two races, so only its first violation gets trials.
+// Those with the same symptom share its race.
+func (w *world) nameByHolds(v *sim.Vocabulary, c runs.Config, o *runs.Outcome, trials *supervised) error {
+	mayBeRace := func(found shown) bool {
+		return found.MissingSync == checker.MissingSync{} && w.heldBefore(found) != nil
+	}
+	all := w.shownIn(o)
+	first := slices.IndexFunc(all, mayBeRace)
+	if first < 0 || !w.looksForCauses(c) {
+		return nil
+	}
+	key := experimentKey{programs: w.programs, digest: o.Digest, violations: len(o.Violations), isOfHolds: true}
+	e, isKnown := experiments.load(key)
+	if !isKnown {
+		s := &holdSearch{world: w, vocabulary: v, config: forFurtherRun(c), supervisor: trials, target: all[first]}
+		s.config.EarlyEnd, s.config.Expected = false, nil // another violation could end a trial
+		e.race, e.alsoOfRace = s.find(all)
+		if s.err != nil {
+			return s.err
+		}
+		e.isCutShort = s.isCutShort
+		experiments.store(key, e)
+	}
+	for i := range o.Violations {
+		found := &o.Violations[i]
+		found.Parts.IsCutShort = found.Parts.IsCutShort || e.isCutShort
+		if slices.Contains(e.alsoOfRace, i) {
+			names.SetRace(found, e.race)
+		}
+	}
+	return nil
+}
+
+// heldBefore returns the first goroutine of each hold before a violation.
+func (w *world) heldBefore(v shown) (all []*heldGoroutine) {
+	for _, held := range w.holds.caught {
+		isFirst := !slices.ContainsFunc(all, func(other *heldGoroutine) bool { return other.hold.Line.Key == held.hold.Line.Key })
+		if isFirst && (held.since <= v.at || v.until == sim.Never) {
+			all = append(all, held)
+		}
+	}
+	return all
+}
+
+// find returns the race, and the positions of the violations that go away without it.
+func (s *holdSearch) find(all []shown) (race checker.Race, caused []int) {
+	s.lastRound = s.lastRoundOfTrials()
+	held := s.world.heldBefore(s.target)
+	var without tried
+	var suspects []*heldGoroutine
+	for len(held) > 0 && (suspects == nil || s.fails(without)) {
+		round := nemesis.RoundOf(held[len(held)-1].hold.Line.Key)
+		from := slices.IndexFunc(held, func(h *heldGoroutine) bool { return nemesis.RoundOf(h.hold.Line.Key) == round })
+		held, suspects = held[:from], held[from:]
+		without = s.try(suspects[0], nil, 0)
+	}
+	if !without.hasVerdict || s.fails(without) {
+		return race, nil
+	}
+	needed := s.fewest(suspects)
+	if !s.isNoChance(needed) {
+		return race, nil
+	}
+	for i, v := range all {
+		if !without.has(v) && v.MissingSync == (checker.MissingSync{}) && v.at >= needed[0].since || v.Violation == s.target.Violation {
+			caused = append(caused, i)
+		}
+	}
+	return raceOf(needed), caused
+}
+
+// lastRoundOfTrials returns the setup after the one with the violation, or 0 if the trials need all.
+func (s *holdSearch) lastRoundOfTrials() uint32 {
+	played := s.world.setups.played
+	next := slices.IndexFunc(played, func(p playedSetup) bool { return p.at > s.target.at })
+	if next < 0 || s.target.until == sim.Never {
+		return 0
+	}
+	return played[next].number
+}
+
+// fewest returns holds with which the run fails. It tries each alone, and then drops one after the other.
+func (s *holdSearch) fewest(suspects []*heldGoroutine) []*heldGoroutine {
+	if len(suspects) == 1 {
+		return suspects
+	}
+	for i, held := range suspects {
+		if s.fails(s.try(held, suspects[i:i+1], 0)) {
+			return suspects[i : i+1]
+		}
+	}
+	for i := len(suspects) - 1; i >= 0 && len(suspects) > 2; i-- {
+		rest := slices.Delete(slices.Clone(suspects), i, i+1)
+		if s.fails(s.try(rest[0], rest, 0)) {
+			suspects = rest
+		}
+	}
+	return suspects
+}
+
+func (s *holdSearch) isNoChance(needed []*heldGoroutine) bool {
+	for placebo := 1; placebo <= holdPlacebos; placebo++ {
+		if t := s.try(needed[0], nil, placebo); !t.hasVerdict || s.fails(t) {
+			return false
+		}
+		if s.fails(s.try(needed[0], needed, placebo)) {
+			return true
+		}
+	}
+	return false
+}
+
+// fails reports whether a trial has the violation. A further run does not look for hangs, but it sees the kill that each begins with.
+func (s *holdSearch) fails(t tried) bool {
+	if s.target.Rule == ruleNoExit {
+		return t.outlasted.Has(sim.ProcID(s.target.Node))
+	}
+	return t.has(s.target)
+}
+
+// try makes a trial that keeps only some holds of the round of a goroutine. Beyond the bounds, or after an error, it has no verdict.
+func (s *holdSearch) try(ofRound *heldGoroutine, kept []*heldGoroutine, placebo int) tried {
+	if s.err != nil || s.trials == mostHoldTrials {
+		return tried{}
+	}
+	if !s.supervisor.next("looking for a race", mostHoldTrials) {
+		s.isCutShort = true
+		return tried{}
+	}
+	s.trials++
+	t := &holdTrial{round: nemesis.RoundOf(ofRound.hold.Line.Key), placebo: placebo, lastRound: s.lastRound}
+	for _, held := range kept {
+		t.kept = append(t.kept, held.hold.Line.Key)
+	}
+	renewLimit(s.config)
+	further := s.world.changed(difference{holdTrial: t})
+	o, err := further.Run(s.vocabulary, s.config)
+	if errors.As(err, new(*sim.StoppedError)) {
+		s.err = err
+	}
+	if err != nil { // such as a call that the simulator lacks, on a path that the run did not take
+		return tried{}
+	}
+	return tried{shows: further.shownIn(o), hasVerdict: hasVerdict(o), outlasted: further.outlasted}
+}
+
+// raceOf names a race after the last of its goroutines to go on. The others have only prepared its act.
+func raceOf(needed []*heldGoroutine) checker.Race {
+	main := needed[0]
+	for _, held := range needed {
+		if held.until > main.until {
+			main = held
+		}
+	}
+	race := checker.Race{
+		Node: uint64(main.server), Function: main.gap.Function(), Position: main.gap.Position, Gap: wordsOfGap(main.gap),
+		Meanwhile: sim.Printable(main.meanwhile.words(main.server)),
+	}
+	for _, held := range needed {
+		if held != main {
+			race.Gap += ", and another one " + wordsOfGap(held.gap)
+		}
+	}
+	return race
+}
