@@ -236,10 +236,26 @@ func (r round) show(victim, away sim.ProcID) bool {
 		r.restart(victim, faults.PurposeCrashAt)
 		r.wait(r.recovery(), func() bool { return view{r.world}.Ready(victim) })
 	}
-	if r.Has(nemesis.CutFollower) {
-		r.cut(0)
-	}
+	r.endCut()
 	return r.help(victim, away) && r.readAll(r.leader())
+}
+
+// endCut heals the partition. Without the word reset, TCP then brings the servers all that they have missed.
+func (r round) endCut() {
+	for _, server := range r.after(0, r.partition.side) {
+		if r.Has(nemesis.Reset) && r.injectAt(server, nemesis.PurposeReset) {
+			r.node(server).reset(nemesis.ResetServers)
+		}
+	}
+	r.cut(0)
+}
+
+// showBoth lets the clients read at the leader. If that is not the victim, the victim then catches up and leads, because a race may
+// have changed only its own state.
+func (r round) showBoth(victim sim.ProcID) bool {
+	leader := r.leader()
+	hasServed := r.readAll(leader)
+	return hasServed && (leader == victim || r.show(victim, leader))
 }
 
 // overtakeWrite lets later writes overtake the work for a write, or for a snapshot.
@@ -270,24 +286,18 @@ func (r round) install() bool {
 	victim := r.follower()
 	r.work(victim)
 	r.cut(faults.SideOf(victim))
-	r.writeMany(func() bool { return false })
-	if r.Has(nemesis.Reset) && r.injectAt(victim, nemesis.PurposeReset) { // or else TCP would bring all that it has missed
-		r.node(victim).reset(nemesis.ResetServers)
-	}
+	r.beginPhase(0, nemesis.Loaded)
+	r.writeMany(r.hasCaught)
 	r.beginPhase(victim, nemesis.CatchingUp)
-	r.cut(0)
+	r.endCut()
 	r.wait(2*r.timeout, r.hasCaught)
 	r.sleep(r.moment())
 	r.endPhase()
-	r.noteCatchingUp(victim)
+	r.node(victim).noteForHolds("was cut off and came back", false)
 	r.writeLater()
 	r.sleep(r.timeout / 2)
 	r.goOn()
 	return r.show(victim, r.leader())
-}
-
-func (r round) noteCatchingUp(victim sim.ProcID) {
-	r.node(victim).noteForHolds("was cut off and came back", false)
 }
 
 // shutDown lets the goroutines go on when the shutdown waits. The runtime releases those that are left just before the exit.

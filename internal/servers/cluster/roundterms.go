@@ -11,6 +11,7 @@ import (
 
 // changeTerm gives the leader a successor, and lets it learn of that. A further leader then shows the harm.
 func (r round) changeTerm() bool {
+	const lastKey = 2 // it leaves the first two, which the earlier writes have
 	if r.Has(nemesis.AtFollower) {
 		return r.changeTermOfFollower()
 	}
@@ -47,7 +48,7 @@ func (r round) changeTerm() bool {
 	}
 	if !r.Has(nemesis.Swap) {
 		r.openGate()
-		r.request(workload.Request{IsWrite: true, Key: r.Key + r.Times, Server: successor}, r.timeout)
+		r.request(r.writeOf(lastKey), r.timeout)
 		r.sleep(r.moment())
 		r.isolate(successor)
 	}
@@ -62,7 +63,7 @@ func (r round) changeTerm() bool {
 		r.sleep(r.moment())
 		r.goOn()
 	}
-	return r.readAll(r.leader())
+	return r.showBoth(old)
 }
 
 // bringBack lets the old leader learn of the new term, from its successor or only from the responses of the followers.
@@ -105,7 +106,7 @@ func (r round) changeTermOfFollower() bool {
 		return r.readAll(victim)
 	}
 	r.isolate(successor)
-	return r.helpAnyOf(victim, successor) && r.readAll(r.leader())
+	return r.helpAnyOf(victim, successor) && r.showBoth(victim)
 }
 
 // overtakeCandidate lets a rival win the next term while a candidate is held. With the word waits, that candidate does not hear of

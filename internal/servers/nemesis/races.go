@@ -64,7 +64,7 @@ type raceRounds struct {
 // restart would undo what a race has done to the memory of a server. Before them, each server leads once.
 func (p *planner) beginRaces(now int64) {
 	left := slices.Concat(
-		slices.Repeat([]sim.Purpose{PurposeRaceTerm}, 6), slices.Repeat([]sim.Purpose{PurposeRaceWrite}, 4),
+		slices.Repeat([]sim.Purpose{PurposeRaceTerm}, 6), slices.Repeat([]sim.Purpose{PurposeRaceWrite}, 5),
 		slices.Repeat([]sim.Purpose{PurposeRaceElection, PurposeRaceInstall}, 2), []sim.Purpose{PurposeRaceElection, PurposeRaceVote},
 	)
 	for i := range left {
@@ -73,7 +73,7 @@ func (p *planner) beginRaces(now int64) {
 	}
 	left = slices.Concat(left, slices.Repeat([]sim.Purpose{PurposeElect}, len(p.servers)-1), slices.Repeat([]sim.Purpose{PurposeRaceStop}, 5))
 	p.races = raceRounds{at: now + p.timeouts(1, 1)/2, left: left}
-	p.planSetup(PurposeRaceWrite, p.races.at, Setup{Steps: ToSnapshot | AtFollower | p.helpInElections(), Times: 1})
+	p.planSetup(PurposeRaceInstall, p.races.at, Setup{Steps: Reset | p.helpInElections(), Times: 1})
 }
 
 // ReachedSnapshot is the event of a round whose writes have led to a sign of a snapshot.
@@ -98,7 +98,11 @@ func (p *planner) planNextRound() {
 		if !p.mayPlay(round) || IsRace(round) && isIdle {
 			continue
 		}
-		p.planSetup(round, p.races.at, Setup{Steps: steps | p.helpInElections(), Key: p.anyKey(), Times: int(p.words.Between(1, 2))})
+		times := int(p.words.Between(1, 2))
+		if round == PurposeRaceTerm { // then each of its writes has its own key, and hides no loss of another
+			times = 1
+		}
+		p.planSetup(round, p.races.at, Setup{Steps: steps | p.helpInElections(), Key: p.anyKey(), Times: times})
 		number := p.setups.planned
 		p.gaps.rounds[number] = round
 		var keys []sim.Key
@@ -117,7 +121,7 @@ func (p *planner) mayPlay(round sim.Purpose) bool {
 	case PurposeRaceVote:
 		return p.permittedSteps(Restart) != 0
 	case PurposeRaceStop:
-		endsAtOnce := p.gaps.watches[Stopping] > 0 && !p.gaps.passes(Stopping)
+		endsAtOnce := p.gaps.watches[Stopping] > 0 && !p.gaps.knowsAny(Stopping)
 		return Permits(p.file, PurposeTermAt) && !endsAtOnce
 	}
 	return true
@@ -134,9 +138,16 @@ func (p *planner) drawRound(round sim.Purpose) (Steps, []Phase) {
 		return p.onceIn(2, Previous), []Phase{Voting}
 	case PurposeRaceWrite:
 		steps, phase := p.drawLoad(2)
-		return steps | p.anyPermitted(0, Restart, Restart, Restart|CutFollower) | p.onceIn(2, Previous), []Phase{phase}
+		ending := p.anyPermitted(0, Restart|CutFollower)
+		if phase == Loaded { // a wrong snapshot shows only after a restart
+			ending = p.anyPermitted(0, Restart, Restart, Restart, Restart|CutFollower)
+		}
+		if ending.Has(CutFollower) {
+			ending |= Reset
+		}
+		return steps | ending | p.onceIn(2, Previous), []Phase{phase}
 	case PurposeRaceInstall:
-		steps := p.permittedSteps(Reset) | p.onceIn(2, Previous) | p.anyPermitted(0, Restart)
+		steps := Reset | p.onceIn(2, Previous) | p.anyPermitted(0, 0, Restart)
 		if p.words.Below(2) == 0 {
 			return steps, []Phase{CatchingUp}
 		}
@@ -199,7 +210,7 @@ func raceFaults() (all []ownFault) {
 		{"race-term", LoneWrites | Behind | Serve | Read | HearsVotes | HearsAppends | Swap | Twice | Waits | AtFollower, "the leader loses its term, and comes back"},
 		{"race-election", Waits, "a candidate is overtaken by another one"},
 		{"race-vote", 0, "a follower gets two requests for its vote in one term"},
-		{"race-write", ofLoad | Restart | CutFollower, "further writes follow a write"},
+		{"race-write", ofLoad | Restart | CutFollower | Reset, "further writes follow a write"},
 		{"race-install", ToSnapshot | Restart | Reset, "a follower misses many writes, and catches up"},
 		{"race-stop", ofLoad, "a server gets SIGTERM during its work"},
 	} {
