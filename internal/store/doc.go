@@ -63,7 +63,7 @@
 // [CutsShort]. Its [Scope] must lack nothing of one in which the finding has shown. Each scenario counts with its own rate.
 // Real servers must differ, and not only their clients ([Build.Servers]). The Go test of a finding must have passed in the run.
 // Ranges with the same first seed count once, also on different builds. A replay alone never proves a fix: a finding may have other bugs than those of its cases.
-// The first builds with a newer runtime ([Build.Runtime]) count as builds that showed the finding, if the last ones with runtime 1 do.
+// The first builds with a newer runtime ([Build.Runtime], [Build.Overlay]) count as builds that showed the finding, if the last ones with an older one do.
 //
 // A finding with a former identity ([Tally.Former]) begins with the state and the rate that earlier nights have given
 // to that, until the programs change. Later ones are new, and an entry with the former identity is broad. The former identity then leaves the list of findings.

@@ -91,7 +91,7 @@ func (m *memory) newTrack(identity string, build Build, naming int, former *trac
 	t := &track{
 		Finding: former.Finding, builds: maps.Clone(former.builds), hits: maps.Clone(former.hits), runs: maps.Clone(former.runs),
 		since: maps.Clone(former.since), clean: maps.Clone(former.clean), scopes: maps.Clone(former.scopes), tests: maps.Clone(former.tests),
-		proving: maps.Clone(former.proving), checks: maps.Clone(former.checks), inRuntime1: former.inRuntime1, work: former.work,
+		proving: maps.Clone(former.proving), checks: maps.Clone(former.checks), inRuntime: former.inRuntime, work: former.work,
 	}
 	t.Identity, t.Rule, t.Nights = identity, rule, slices.Clone(former.Nights)
 	return t

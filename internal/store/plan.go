@@ -58,6 +58,8 @@ type Build struct {
 	Search int `json:"search,omitempty"`
 	// Runtime is the runtime in the hashes of real servers and Go tests. Older plans have 0, which is runtime 1.
 	Runtime int `json:"runtime,omitempty"`
+	// Overlay is behaviour.Overlay for that runtime. Older plans have 0.
+	Overlay int `json:"overlay,omitempty"`
 	// Architecture is that of real servers and Go tests, unless it is amd64. The same source has another hash and other runs there.
 	Architecture string `json:"architecture,omitempty"`
 }

@@ -9,13 +9,28 @@ import (
 	"raftsim/internal/run/behaviour"
 )
 
-func (b Build) hasRuntime1() bool { return behaviour.Of(behaviour.Keys{Runtime: b.Runtime}).Runtime1 }
+// olderRuntimes counts runtime 1, and each earlier overlay of runtime 2.
+const olderRuntimes = 1 + behaviour.Overlay
+
+// runtime numbers these from 0 on.
+func (b Build) runtime() int {
+	if behaviour.Of(behaviour.Keys{Runtime: b.Runtime}).Runtime1 {
+		return 0
+	}
+	return 1 + b.Overlay
+}
 
 // followRuntime takes a night, before its runs count. sights are those of the finding.
 func (t *track) followRuntime(c *contents, sights []sight) {
 	if t.State == Fixed && sights == nil {
 		return
 	}
+	for last := range olderRuntimes {
+		t.followRuntimeAfter(last, c, sights)
+	}
+}
+
+func (t *track) followRuntimeAfter(last int, c *contents, sights []sight) {
 	tests := func(p *planFiles) bool {
 		return slices.ContainsFunc(p.Scenarios, func(name string) bool {
 			return slices.Contains(t.Scenarios, name) || slices.ContainsFunc(sights, func(s sight) bool { return s.Scenario == name })
@@ -23,22 +38,23 @@ func (t *track) followRuntime(c *contents, sights []sight) {
 	}
 	var older, has bool
 	for _, p := range c.plans {
-		if p.Build.hasRuntime1() && p.Build.programs() != "" {
+		if p.Build.runtime() == last && p.Build.programs() != "" {
 			older = older || tests(p)
 			has = has || t.isIn(p.Build) || slices.ContainsFunc(sights, func(s sight) bool { return s.build == p.Build })
 		}
 	}
 	if older || has {
-		t.inRuntime1 = has
+		t.inRuntime[last] = has
 	}
 	newer := false
 	for _, p := range c.plans {
-		if !p.Build.hasRuntime1() && p.Build.Architecture == "" && t.inRuntime1 { // no other architecture has runtime 1
+		hadOlder := last > 0 || p.Build.Architecture == "" // no other architecture has runtime 1
+		if p.Build.runtime() > last && hadOlder && t.inRuntime[last] {
 			t.blame(p.Build)
 			t.UpgradedIn, newer = c.night, newer || tests(p)
 		}
 	}
-	t.inRuntime1, t.olderSearch = t.inRuntime1 && !newer, t.olderSearch || newer
+	t.inRuntime[last], t.olderSearch = t.inRuntime[last] && !newer, t.olderSearch || newer
 }
 
 // takePlaces puts each case that was carried over to a newer runtime in the places of its original.

@@ -62,8 +62,8 @@ type track struct {
 	scopes      map[string][]Scope  // by scenario: those in which it has shown
 	tests       map[string][]string // by scenario: those that must pass in a clean run
 	work        []string            // of evidence.Counts.Attempts, in the nights that have shown it
-	inRuntime1  bool                // the last builds with runtime 1 have the bug, and none with a newer one has tested it yet
-	olderSearch bool                // its rate is from runs of runtime 1, and the store has gone on to a newer one
+	inRuntime   [olderRuntimes]bool // the last builds with that one have the bug, and none with a newer one has tested it yet
+	olderSearch bool                // its rate is from runs of an older runtime, and the store has gone on to a newer one
 	search      int                 // Build.Search of the first runs of its rate
 	otherSearch bool                // clean runs have had another one
 	replayed    bool                // a stored case has shown it, and no replay says otherwise yet

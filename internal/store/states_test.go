@@ -63,6 +63,7 @@ func TestStatesOfFindings(t *testing.T) {
 	upgraded := func(hash string) change {
 		return func(c *Checkpoint) { c.Plan.Build.Programs, c.Plan.Build.Runtime = hash, 2 }
 	}
+	withOverlay := func(c *Checkpoint) { c.Plan.Build.Overlay = 1 }
 	onARM := func(c *Checkpoint) { c.Plan.Build.Architecture = "arm64" }
 	withClient := is("new 0/46 exit 1", shows(bugA, 10), client("a"))
 	for name, nights := range map[string][]night{
@@ -73,6 +74,10 @@ func TestStatesOfFindings(t *testing.T) {
 		"a newer runtime is no fix": {
 			first, is("not seen 0/184 exit 0", upgraded("a")), is("not seen 0/276 exit 0", upgraded("a")), is("not seen 100/276 exit 0", upgraded("b")),
 			is("not seen 200/276 exit 0", upgraded("b")), is("fixed 300/276 exit 0", upgraded("b")),
+		},
+		"nor is a newer overlay": {
+			is("new 0/46 exit 1", shows(bugA, 10), upgraded("a")), is("not seen 0/184 exit 0", upgraded("b"), withOverlay),
+			is("not seen 100/184 exit 0", upgraded("c"), withOverlay), is("fixed 200/184 exit 0", upgraded("c"), withOverlay),
 		},
 		"another architecture is no fix":      {first, is("not seen 0/46 exit 0", onARM), is("fixed 100/46 exit 0")},
 		"nor is amd64 for a finding of arm64": {is("new 0/46 exit 1", shows(bugA, 10), onARM), is("not seen 0/46 exit 0"), is("fixed 100/46 exit 0", onARM)},

@@ -25,6 +25,9 @@ const (
 	LastSearch   = 3
 )
 
+// Overlay counts the changes of runtime 2 that gave unchanged programs another hash. Raise it with each release that has one.
+const Overlay = 1
+
 // These are the purposes of the older lines, such as "triggers = yes", in the vocabulary of real servers.
 const (
 	PurposeTriggers   sim.Purpose = 99
@@ -95,8 +98,9 @@ type Behaviour struct {
 	AimsInBursts   bool // in a long history, the faults outlast a slow snapshot, and a single server crashes at its second snapshot
 	AimsAtDiscards bool // without a known library, only a call that discards data ends a snapshot
 	SplitsWrites   bool // some seeds let the parts of a write arrive one after the other
-	Setups         bool // the profiles have the shares of nemesis/shares.go, and seeds have setups, busy clients and shorter bursts
+	Setups         bool // a table has the shares of the profiles, and seeds have setups, busy clients and shorter bursts
 	Outages        bool // seeds keep minorities out, faults aim at a leader also without the key leads, and the final reads wait for the replicas
+	Races          bool // some seeds hold goroutines in gaps, and the profiles have today's shares
 	RareHistories  bool // fewer seeds have a long history, and the work of each run with a burst has a limit
 	HarshProcesses bool // seeds let process ids return, pauses interrupt calls, and crash points kill a single child
 }
@@ -139,6 +143,7 @@ func Of(k Keys) Behaviour {
 		Rereads:          k.Version >= 2,
 		Setups:           k.Version >= 8,
 		Outages:          k.Version >= 10,
+		Races:            k.Version >= 10,
 		RareHistories:    k.Version >= 10,
 		HarshProcesses:   k.Version >= 10,
 		RefusesCalls:     k.Version >= 10,

@@ -8,7 +8,7 @@ const (
 	Operated = "operated"
 	// Goroutine: a goroutine or thread begins to stand still. Values: place, position (file:line), for, times (the most passages that are delayed).
 	Goroutine = "goroutine"
-	// Held: a goroutine begins to wait in a gap. Released: it goes on. Values: place, position (file:line).
+	// Held: a goroutine begins to wait in a gap. Released: it goes on. Values: place, position (file:line); for Held, when ("before it takes a lock").
 	Held, Released = "held-goroutine", "released-goroutine"
 	// BlockedWrite: a small send buffer does not take all of a write. Values: to, asked and moved (bytes).
 	BlockedWrite = "blocked-write"

@@ -5,6 +5,7 @@ package cluster
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -88,17 +89,24 @@ func (n *node) atGap(g native.Gap) native.GapAnswer {
 	h.caught = append(h.caught, held)
 	n.life.held = append(n.life.held, held)
 	w.counts.holds++
-	w.note(n.Proc, kind.Held, "has a goroutine that is held "+wordsOfGap(g), "place", g.Name, "position", g.Position, "mark", 1)
+	w.note(n.Proc, kind.Held, "has a goroutine that is held "+wordsOfGap(g), "place", nameOfPlace(g), "position", g.Position, "when", whenOf(g), "mark", 1)
 	return native.HoldInGap
 }
 
 // wordsOfGap returns "before it takes a lock in main.f (main.go:12)".
-func wordsOfGap(g native.Gap) string {
+func wordsOfGap(g native.Gap) string { return whenOf(g) + " in " + nameOfPlace(g) }
+
+func whenOf(g native.Gap) string {
 	if g.Operation == native.Starts {
-		return "at its start, after the go statement in " + g.Name
+		return "at its start by the go statement"
 	}
-	return g.Operation.When() + " in " + g.Name
+	return g.Operation.When()
 }
+
+// deferWrapper matches what the compiler adds to the name of a function for one of its deferred calls.
+var deferWrapper = regexp.MustCompile(`\.deferwrap\d+`)
+
+func nameOfPlace(g native.Gap) string { return deferWrapper.ReplaceAllString(g.Name, "") }
 
 // letGoOn lets some held goroutines go on, and reports whether there was one.
 func (n *node) letGoOn(goesOn func(*heldGoroutine) bool) bool {
@@ -109,8 +117,8 @@ func (n *node) letGoOn(goesOn func(*heldGoroutine) bool) bool {
 		if goesOn(held) {
 			held.until = n.world.stage.Kernel.Now()
 			n.life.process.Release(held.gap.Slot)
-			text := fmt.Sprintf("lets the goroutine go on that was held for %s in %s", sentences.Roughly(held.until.Sub(held.since)), held.gap.Name)
-			n.world.note(n.Proc, kind.Released, text, "place", held.gap.Name, "position", held.gap.Position, "mark", 1)
+			text := fmt.Sprintf("lets the goroutine go on that was held for %s in %s", sentences.Roughly(held.until.Sub(held.since)), nameOfPlace(held.gap))
+			n.world.note(n.Proc, kind.Released, text, "place", nameOfPlace(held.gap), "position", held.gap.Position, "mark", 1)
 		}
 	}
 	n.life.held = slices.DeleteFunc(n.life.held, goesOn)
@@ -146,7 +154,7 @@ func (w *world) duringHolds(add func(*heldGoroutine)) {
 	}
 }
 
-// noteForHolds takes what a server does. The others are of interest only if they become the leader.
+// noteForHolds takes what a server does. The others are of interest only if they win an election.
 func (n *node) noteForHolds(does string, isOfAll bool) {
 	text := stage.NameOf(n.Proc) + " " + does
 	n.world.duringHolds(func(held *heldGoroutine) {
@@ -154,6 +162,15 @@ func (n *node) noteForHolds(does string, isOfAll bool) {
 			m.events = append(m.events, text)
 		}
 	})
+}
+
+func (n *node) noteSnapshotForHolds(step kind.SnapshotStep) {
+	switch step {
+	case kind.SnapshotTaken:
+		n.noteForHolds("took a snapshot", false)
+	case kind.SnapshotInstalled:
+		n.noteForHolds("installed a snapshot", false)
+	}
 }
 
 // noteLineForHolds keeps the last lines of a log, because those say what the server is at the release.
@@ -165,7 +182,7 @@ func (l *life) noteLineForHolds(line []byte) {
 	}
 }
 
-// words returns "n2 became the leader, and 2 writes were acknowledged", or "".
+// words returns "n2 won an election, and the cluster acknowledged 2 writes", or "".
 func (m meanwhile) words(server sim.ProcID) string {
 	parts := slices.Clone(m.events)
 	if m.writes > 0 {
@@ -177,7 +194,10 @@ func (m meanwhile) words(server sim.ProcID) string {
 		lines = append(lines, fmt.Sprintf("%.120q", text))
 	}
 	if lines != nil {
-		parts = append(parts, "the log of "+stage.NameOf(server)+" came to "+strings.Join(slices.Compact(lines), " and "))
+		parts = append(parts, stage.NameOf(server)+" last logged "+strings.Join(slices.Compact(lines), " and "))
+	}
+	if last := len(parts) - 1; last > 0 {
+		parts[last] = "and " + parts[last]
 	}
 	return strings.Join(parts, ", ")
 }

@@ -161,7 +161,7 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 		}
 		if cluster, ok := s.Protocol.(configured); ok {
 			files, servers = append(files, cluster.Configuration()), append(servers, cluster.Programs())
-			b.Runtime = behaviour.LastRuntime
+			b.Runtime, b.Overlay = behaviour.LastRuntime, behaviour.Overlay
 		}
 		if cluster, ok := s.Protocol.(served); ok {
 			withoutClients = append(withoutClients, cluster.Servers())
