@@ -46,14 +46,6 @@ type heldGoroutine struct {
 func (w *world) watchGaps(victim sim.ProcID, phaseOf func(sim.ProcID) nemesis.Phase) {
 	h := &w.holds
 	h.victim, h.phases, h.armed = victim, nil, nil
-	for _, n := range w.servers() {
-		phase := phaseOf(n.Proc)
-		h.phases = append(h.phases, phase)
-		if n.up() {
-			n.life.process.WatchGaps(phase != nemesis.NoPhase)
-		}
-	}
-	w.nemesis.Watches(h.phases)
 	isDue := func(line nemesis.Hold) bool { return victim != 0 && line.Phase == phaseOf(victim) }
 	for _, line := range h.waiting {
 		if isDue(line) {
@@ -61,6 +53,17 @@ func (w *world) watchGaps(victim sim.ProcID, phaseOf func(sim.ProcID) nemesis.Ph
 		}
 	}
 	h.waiting = slices.DeleteFunc(h.waiting, isDue)
+	for _, n := range w.servers() {
+		phase, hasHolds := phaseOf(n.Proc), n.Proc == victim && h.armed != nil
+		if !hasHolds && !w.nemesis.Learns(phase) {
+			phase = nemesis.NoPhase
+		}
+		h.phases = append(h.phases, phase)
+		if n.up() {
+			n.life.process.WatchGaps(phase != nemesis.NoPhase)
+		}
+	}
+	w.nemesis.Watches(h.phases)
 }
 
 // endPhase holds no further goroutines.

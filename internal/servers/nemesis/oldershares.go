@@ -52,24 +52,3 @@ func (k knobs) hasSnapshots() bool { return k%5 == 3 }
 func (k knobs) hasForwards(f *clusterfile.File) bool {
 	return forwards.fits(f) && k.between("storm of requests", 0, 99) < 16
 }
-
-// sharesWithoutRaces is the table of the versions 8 and 9.
-func sharesWithoutRaces() []share {
-	return []share{
-		{16, winners},
-		{3, plain.with(shape{length: 1, density: 1, breadth: 30})},
-		{9, sweep},
-		{6, oldLeader},
-		{2, plain.with(shape{length: 1, density: 1, breadth: 100})},
-		{9, snapshots},
-		{6, forwards},
-		{20, elections},
-		{3, plain.with(shape{length: 2, density: 1, breadth: 55})},
-		{6, requests},
-		{4, oneRoundOfSnapshots()},
-		{5, majorities},
-		{2, dense.with(shape{length: 1, density: 2, breadth: 30})},
-		{6, logLines},
-		{3, leader},
-	}
-}
