@@ -158,6 +158,12 @@ func (r *report) stepOf(i int) (group, string) {
 		return r.request(e)
 	case kind.Goroutine:
 		return groupDelay, delay(e)
+	case kind.Held:
+		return groupDelay, fmt.Sprintf("In %s, stop a goroutine at %s, %s. It is in %s.", e.Proc, code(e.Str("position")), e.Str("when"), code(e.Str("place")))
+	case kind.Released:
+		return groupDelay, fmt.Sprintf("In %s, let the goroutine at %s go on.", e.Proc, code(e.Str("position")))
+	case kind.SetupStep:
+		return groupFault, "Arrange that " + campaign.Markdown(strings.TrimSpace(e.Proc+" "+e.Text)) + "."
 	case kind.Fault:
 		return fault(e)
 	case kind.Link:
@@ -263,7 +269,7 @@ func delay(e *record.Event) string {
 func fault(e *record.Event) (group, string) {
 	who, length := strings.Join(e.Strs("strikes"), ", "), millis(e.Int("for"))
 	switch e.Str("name") {
-	case "crash-at", "power-at", "term-at", "blackout", "crash-loop", "pause", "goroutine", "upgrade", "depose", "sync-fails",
+	case "crash-at", "power-at", "term-at", "blackout", "crash-loop", "pause", "goroutine", "hold-goroutine", "upgrade", "depose", "sync-fails",
 		"isolate", "split", "cut", "partition", "repartition", "torn", "names", "landed", "early-size", "early-pages":
 		return groupFault, ""
 	case "stall":

@@ -10,6 +10,8 @@ const (
 	Goroutine = "goroutine"
 	// Held: a goroutine begins to wait in a gap. Released: it goes on. Values: place, position (file:line); for Held, when ("before it takes a lock").
 	Held, Released = "held-goroutine", "released-goroutine"
+	// SetupStep: a setup or a round takes a step. Its text has no subject if the event has a process.
+	SetupStep = "setup-step"
 	// BlockedWrite: a small send buffer does not take all of a write. Values: to, asked and moved (bytes).
 	BlockedWrite = "blocked-write"
 	// ShortRead: a read ends within a write, whose rest has not arrived. Values: from, moved (bytes).

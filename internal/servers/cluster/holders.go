@@ -5,6 +5,7 @@ package cluster
 import (
 	"raftsim/faults"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/sim"
@@ -43,7 +44,7 @@ func (n *node) lookForLoss() {
 
 func (w *world) aimAtHolders(u workload.Unsupported) {
 	if lines := w.nemesis.LacksSupport(); lines != nil {
-		w.note(0, kindSetup, u.Text, "mark", 1)
+		w.note(0, kind.SetupStep, u.Text, "mark", 1)
 		w.setups.unsupported, w.setups.before = u, w.eventsSoFar()
 		w.queue(lines)
 	}

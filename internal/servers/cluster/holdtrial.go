@@ -69,7 +69,8 @@ type holdSearch struct {
 // Those with the same symptom share its race.
 func (w *world) nameByHolds(v *sim.Vocabulary, c runs.Config, o *runs.Outcome, trials *supervised) error {
 	mayBeRace := func(found shown) bool {
-		return found.MissingSync == checker.MissingSync{} && w.heldBefore(found) != nil
+		hasCause := found.MissingSync != checker.MissingSync{} || names.NeedsClock(found.Identity())
+		return !hasCause && w.heldBefore(found) != nil
 	}
 	all := w.shownIn(o)
 	first := slices.IndexFunc(all, mayBeRace)

@@ -14,7 +14,7 @@ import (
 	"raftsim/sim"
 )
 
-const needsClock = ` (this case does not break this rule with true clocks)`
+const needsClock = ` (this case does not break this rule with true clocks. If the server relies on its clocks, as a lease does, add "clock" and "suspend" to except under [faults], and leave them out of --faults)`
 
 // clockPlacebos bounds the placebo trials. Each has a twin with true clocks.
 const clockPlacebos = 3

@@ -23,7 +23,7 @@ func TestAFailureThatNeedsAWrongClockSaysSo(t *testing.T) {
 	} {
 		r := play(t, systemOf(t, c.arguments, "#server", keys), c.lines)
 		v, found := r.Primary()
-		if !found || names.NeedsClock(v.Identity()) != c.needsClock || strings.Contains(v.Detail, needsClock) != c.needsClock {
+		if !found || names.NeedsClock(v.Identity()) != c.needsClock || strings.Contains(v.Detail, "to except") != c.needsClock {
 			t.Errorf("%q: %v", c.lines, r.Violations)
 		}
 		symptom := checker.WithoutClock(v.Identity())
