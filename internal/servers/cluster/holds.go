@@ -55,7 +55,7 @@ func (w *world) watchGaps(victim sim.ProcID, phaseOf func(sim.ProcID) nemesis.Ph
 	h.waiting = slices.DeleteFunc(h.waiting, isDue)
 	for _, n := range w.servers() {
 		phase, hasHolds := phaseOf(n.Proc), n.Proc == victim && h.armed != nil
-		if !hasHolds && !w.nemesis.Learns(phase) {
+		if !hasHolds && (h.armed != nil || !w.nemesis.Learns(phase)) {
 			phase = nemesis.NoPhase
 		}
 		h.phases = append(h.phases, phase)
@@ -63,7 +63,7 @@ func (w *world) watchGaps(victim sim.ProcID, phaseOf func(sim.ProcID) nemesis.Ph
 			n.life.process.WatchGaps(phase != nemesis.NoPhase)
 		}
 	}
-	w.nemesis.Watches(h.phases)
+	w.nemesis.Watches(h.phases, h.armed != nil || slices.ContainsFunc(w.servers(), (*node).holdsAny))
 }
 
 // endPhase holds no further goroutines.
@@ -128,6 +128,8 @@ func (n *node) letGoOn(goesOn func(*heldGoroutine) bool) bool {
 	n.wake()
 	return true
 }
+
+func (n *node) holdsAny() bool { return n.up() && len(n.life.held) > 0 }
 
 func anyHeld(*heldGoroutine) bool { return true }
 

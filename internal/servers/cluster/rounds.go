@@ -292,10 +292,11 @@ func (r round) install() bool {
 	r.endCut()
 	r.wait(2*r.timeout, r.hasCaught)
 	r.sleep(r.moment())
-	r.endPhase()
 	r.node(victim).noteForHolds("was cut off and came back", false)
+	r.beginPhase(0, nemesis.Leading) // a snapshot may have fallen into the first work, and would then pass for a part of each write
 	r.writeLater()
 	r.sleep(r.timeout / 2)
+	r.endPhase()
 	r.goOn()
 	return r.show(victim, r.leader())
 }

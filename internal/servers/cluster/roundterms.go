@@ -116,7 +116,7 @@ func (r round) overtakeCandidate() bool {
 	r.request(r.writeOf(0), r.timeout)
 	r.isolate(old)
 	hasWon := r.help(victim, old)
-	if n := r.node(victim); !n.up() || len(n.life.held) == 0 {
+	if !r.node(victim).holdsAny() {
 		return hasWon && r.readAll(r.leader())
 	}
 	if hasWon { // it may not know yet that the write is committed

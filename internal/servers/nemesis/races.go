@@ -57,14 +57,15 @@ func focusOnRaces() focus {
 type raceRounds struct {
 	at           int64         // of all lines
 	left         []sim.Purpose // in their order
-	hasSnapshots bool          // the first round has led to one
+	hasSnapshots bool          // a round has led to one
+	stops        int           // the rounds with SIGTERM so far
 }
 
 // beginRaces plans a first round without holds, in which the servers pass most of their gaps. The shutdowns come last, because a
 // restart would undo what a race has done to the memory of a server. Before them, each server leads once.
 func (p *planner) beginRaces(now int64) {
 	left := slices.Concat(
-		slices.Repeat([]sim.Purpose{PurposeRaceTerm}, 6), slices.Repeat([]sim.Purpose{PurposeRaceWrite}, 5),
+		slices.Repeat([]sim.Purpose{PurposeRaceTerm}, 6), slices.Repeat([]sim.Purpose{PurposeRaceWrite}, 6),
 		slices.Repeat([]sim.Purpose{PurposeRaceElection, PurposeRaceInstall}, 2), []sim.Purpose{PurposeRaceElection, PurposeRaceVote},
 	)
 	for i := range left {
@@ -93,7 +94,7 @@ func (p *planner) planNextRound() {
 		p.races.left = p.races.left[1:]
 		steps, phases := p.drawRound(round)
 		picked := p.gaps.choose(round, phases, &p.words)
-		isNew := func(phase Phase) bool { return p.gaps.watches[phase] == 0 }
+		isNew := func(phase Phase) bool { return p.gaps.watches[phase] == 0 && !p.gaps.knowsAny(phase) }
 		isIdle := picked == nil && !slices.ContainsFunc(phases, isNew)
 		if !p.mayPlay(round) || IsRace(round) && isIdle {
 			continue
@@ -103,6 +104,9 @@ func (p *planner) planNextRound() {
 			times = 1
 		}
 		p.planSetup(round, p.races.at, Setup{Steps: steps | p.helpInElections(), Key: p.anyKey(), Times: times})
+		if round == PurposeRaceStop {
+			p.races.stops++
+		}
 		number := p.setups.planned
 		p.gaps.rounds[number] = round
 		var keys []sim.Key
@@ -121,7 +125,7 @@ func (p *planner) mayPlay(round sim.Purpose) bool {
 	case PurposeRaceVote:
 		return p.permittedSteps(Restart) != 0
 	case PurposeRaceStop:
-		endsAtOnce := p.gaps.watches[Stopping] > 0 && !p.gaps.knowsAny(Stopping)
+		endsAtOnce := p.races.stops > 0 && !p.gaps.knowsAny(Stopping)
 		return Permits(p.file, PurposeTermAt) && !endsAtOnce
 	}
 	return true
