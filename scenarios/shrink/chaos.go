@@ -20,8 +20,8 @@ const (
 // fewestInChaos is fewestDisturbances for a system with scenarios.Description.Chaotic. It looks for no other runs: a rare
 // bug is not in them.
 func (s *search) fewestInChaos() {
-	s.cutAtViolation()
 	s.fewerRounds()
+	s.cutAtViolation()
 	s.tryWithout(s.settingsOfServers())
 	s.onlyEvidence()
 	s.tryWithout(s.faults())

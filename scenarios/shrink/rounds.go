@@ -53,6 +53,16 @@ func (s *search) fewerRounds() {
 	if len(s.holds()) == 0 {
 		return
 	}
+	if s.isRace { // its symptom depends on whether a later round overwrites the wrong value
+		identity, until, best := s.identity, s.until, s.best
+		s.identity, s.until = "", ""
+		defer func() {
+			if s.best == best || s.beginAgain() != nil {
+				s.identity, s.until, s.best = identity, until, best
+			}
+		}()
+	}
+	s.cutAtViolation()
 	s.tryWithout(s.keysOf(func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassOperation) }))
 	var tries []*scenarios.Case
 	rounds := s.rounds()

@@ -251,6 +251,7 @@ type search struct {
 
 	signature string
 	identity  string   // "": any of the rule
+	isRace    bool     // a race names the finding
 	until     string   // runs end with this violation; "": at their end
 	earlier   []string // rules that the original run broke before the one in question
 	names     []string // identities of the original run of a chaotic system; one bug has them in any order
@@ -308,6 +309,7 @@ func (s *search) begin() error {
 		return ErrPasses
 	}
 	s.signature, s.identity, s.earlier = res.Violations[at].Signature(), res.Violations[at].Identity(), rulesBefore(res, at)
+	s.isRace = res.Violations[at].Race.Identity != ""
 	if s.until = s.identity; slices.ContainsFunc(res.Violations[:at], func(v checker.Violation) bool { return v.Identity() == s.identity || v.Signature() == s.identity }) {
 		s.until = "" // a known violation would end the run too early
 	}

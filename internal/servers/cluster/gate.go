@@ -52,7 +52,7 @@ func (p *player) setGate(g gate) {
 // separate keeps all packets between two sides back.
 func (p *player) separate(one, other faults.Side) {
 	if p.gate.from != one || p.gate.to != other || p.gate.onlyData {
-		p.say(0, "only the packets between %v and %v are now kept back", one, other)
+		p.say(0, "the packets between %v and %v wait, and all others arrive", one, other)
 		p.setGate(gate{from: one, to: other})
 	}
 }
@@ -61,7 +61,7 @@ func (p *player) isolate(server sim.ProcID) { p.separate(faults.SideOf(server), 
 
 // mute lets a server hear the others, but keeps its data from some of them.
 func (p *player) mute(server sim.ProcID, to faults.Side) {
-	p.say(0, "only the data from %s to %v is now kept back", stage.NameOf(server), to)
+	p.say(0, "the data from %s to %v waits, and all other packets arrive", stage.NameOf(server), to)
 	p.setGate(gate{from: faults.SideOf(server), to: to, onlyData: true})
 }
 
@@ -71,7 +71,7 @@ func (p *player) others(server sim.ProcID) faults.Side {
 
 func (p *player) openGate() {
 	if p.gate.from != 0 {
-		p.say(0, "all packets that were kept back arrive")
+		p.say(0, "all packets that have waited arrive")
 		p.setGate(gate{})
 	}
 }

@@ -24,10 +24,10 @@ const (
 
 // holdTrial says which holds a further run has. All its methods take nil for the run itself.
 type holdTrial struct {
-	round     uint32    // the earlier rounds have all their holds, and the later ones have none
-	kept      []sim.Key // of that round
-	placebo   int
-	lastRound uint32 // the setups after it are left out
+	round   uint32    // the earlier rounds have all their holds, and the later ones have none
+	kept    []sim.Key // of that round
+	placebo int
+	until   sim.Time // it ends then
 }
 
 func (t *holdTrial) drops(h nemesis.Hold) bool {
@@ -41,17 +41,6 @@ func (t *holdTrial) delayOf(round uint32) time.Duration {
 	return time.Duration(t.placebo) * placeboDelay
 }
 
-// isOver reports whether the trial has played its last round.
-func (t *holdTrial) isOver(played []playedSetup) bool {
-	return t != nil && slices.ContainsFunc(played, func(s playedSetup) bool { return s.number == t.lastRound })
-}
-
-// playedSetup is a line that has begun.
-type playedSetup struct {
-	number uint32
-	at     sim.Time
-}
-
 // holdSearch makes the trials for one violation.
 type holdSearch struct {
 	world      *world
@@ -59,14 +48,13 @@ type holdSearch struct {
 	config     runs.Config
 	supervisor *supervised
 	target     shown
-	lastRound  uint32
+	stepsLeft  int64
 	trials     int
 	isCutShort bool
 	err        error
 }
 
 // nameByHolds adds the race to the violations that need a hold. One run seldom has two races, so only its first violation gets trials.
-// Those with the same symptom share its race.
 func (w *world) nameByHolds(v *sim.Vocabulary, c runs.Config, o *runs.Outcome, trials *supervised) error {
 	mayBeRace := func(found shown) bool {
 		hasCause := found.MissingSync != checker.MissingSync{} || names.NeedsClock(found.Identity())
@@ -80,7 +68,7 @@ func (w *world) nameByHolds(v *sim.Vocabulary, c runs.Config, o *runs.Outcome, t
 	key := experimentKey{programs: w.programs, digest: o.Digest, violations: len(o.Violations), isOfHolds: true}
 	e, isKnown := experiments.load(key)
 	if !isKnown {
-		s := &holdSearch{world: w, vocabulary: v, config: forFurtherRun(c), supervisor: trials, target: all[first]}
+		s := &holdSearch{world: w, vocabulary: v, config: forFurtherRun(c), supervisor: trials, target: all[first], stepsLeft: trialSteps}
 		s.config.EarlyEnd, s.config.Expected = false, nil // another violation could end a trial
 		e.race, e.alsoOfRace = s.find(all)
 		if s.err != nil {
@@ -112,7 +100,6 @@ func (w *world) heldBefore(v shown) (all []*heldGoroutine) {
 
 // find returns the race, and the positions of the violations that go away without it.
 func (s *holdSearch) find(all []shown) (race checker.Race, caused []int) {
-	s.lastRound = s.lastRoundOfTrials()
 	held := s.world.heldBefore(s.target)
 	var without tried
 	var suspects []*heldGoroutine
@@ -130,21 +117,13 @@ func (s *holdSearch) find(all []shown) (race checker.Race, caused []int) {
 		return race, nil
 	}
 	for i, v := range all {
-		if !without.has(v) && v.MissingSync == (checker.MissingSync{}) && v.at >= needed[0].since || v.Violation == s.target.Violation {
+		isInTrials := v.at >= needed[0].since && v.at <= s.target.until
+		goesAway := isInTrials && !without.has(v) && v.MissingSync == checker.MissingSync{}
+		if goesAway || v.Violation == s.target.Violation {
 			caused = append(caused, i)
 		}
 	}
 	return raceOf(needed), caused
-}
-
-// lastRoundOfTrials returns the setup after the one with the violation, or 0 if the trials need all.
-func (s *holdSearch) lastRoundOfTrials() uint32 {
-	played := s.world.setups.played
-	next := slices.IndexFunc(played, func(p playedSetup) bool { return p.at > s.target.at })
-	if next < 0 || s.target.until == sim.Never {
-		return 0
-	}
-	return played[next].number
 }
 
 // fewest returns holds with which the run fails. It tries each alone, and then drops one after the other.
@@ -188,7 +167,7 @@ func (s *holdSearch) fails(t tried) bool {
 
 // try makes a trial that keeps only some holds of the round of a goroutine. Beyond the bounds, or after an error, it has no verdict.
 func (s *holdSearch) try(ofRound *heldGoroutine, kept []*heldGoroutine, placebo int) tried {
-	if s.err != nil || s.trials == mostHoldTrials {
+	if s.err != nil || s.trials == mostHoldTrials || s.stepsLeft <= 0 {
 		return tried{}
 	}
 	if !s.supervisor.next("looking for a race", mostHoldTrials) {
@@ -196,7 +175,10 @@ func (s *holdSearch) try(ofRound *heldGoroutine, kept []*heldGoroutine, placebo 
 		return tried{}
 	}
 	s.trials++
-	t := &holdTrial{round: nemesis.RoundOf(ofRound.hold.Line.Key), placebo: placebo, lastRound: s.lastRound}
+	t := &holdTrial{round: nemesis.RoundOf(ofRound.hold.Line.Key), placebo: placebo, until: s.target.until}
+	if s.target.Rule == ruleNoExit {
+		t.until = sim.Time(s.target.At).Add(s.world.file.Timeout)
+	}
 	for _, held := range kept {
 		t.kept = append(t.kept, held.hold.Line.Key)
 	}
@@ -209,6 +191,7 @@ func (s *holdSearch) try(ofRound *heldGoroutine, kept []*heldGoroutine, placebo 
 	if err != nil { // such as a call that the simulator lacks, on a path that the run did not take
 		return tried{}
 	}
+	s.stepsLeft -= int64(o.Steps)
 	return tried{shows: further.shownIn(o), hasVerdict: hasVerdict(o), outlasted: further.outlasted}
 }
 

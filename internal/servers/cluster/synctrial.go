@@ -92,7 +92,9 @@ func (n *node) takePlacebo() {
 
 // endTrial ends a trial at its time.
 func (w *world) endTrial() {
-	if w.trial != nil && !w.closing && w.stage.Kernel.Now() >= w.trial.until {
+	now := w.stage.Kernel.Now()
+	isOver := w.trial != nil && now >= w.trial.until || w.holdTrial != nil && now >= w.holdTrial.until
+	if isOver && !w.closing {
 		w.endedEarly = true
 		w.finish()
 	}
