@@ -116,9 +116,13 @@ func (s *holdSearch) find(all []shown) (race checker.Race, caused []int) {
 	if !s.isNoChance(needed) {
 		return race, nil
 	}
+	if slices.ContainsFunc(all, func(v shown) bool { return v.at > s.target.until }) {
+		s.target.until = sim.Never
+		without = s.try(needed[0], nil, 0)
+	}
 	for i, v := range all {
-		isInTrials := v.at >= needed[0].since && v.at <= s.target.until
-		goesAway := isInTrials && !without.has(v) && v.MissingSync == checker.MissingSync{}
+		mayFollow := v.at >= needed[0].since && v.Rule != ruleNoExit
+		goesAway := mayFollow && without.hasVerdict && !without.has(v) && v.MissingSync == checker.MissingSync{}
 		if goesAway || v.Violation == s.target.Violation {
 			caused = append(caused, i)
 		}
