@@ -8,6 +8,7 @@ import (
 	"html"
 	"io"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -178,7 +179,8 @@ func annotationsOf(rec *record.Record, until int64) (all []porcupine.Annotation)
 	const few, colour = 40, "#ffe9bd"
 	var faults []record.Event
 	for _, e := range rec.Events {
-		if e.Kind == kind.Fault && int64(e.At) <= until && (e.Str("class") == "fault" || e.Int("timed") == 1) {
+		isFault := e.Kind == kind.Fault && (e.Str("class") == "fault" || e.Int("timed") == 1) && e.Str("name") != "hold-goroutine"
+		if int64(e.At) <= until && (isFault || e.Kind == kind.Held || e.Kind == kind.SetupStep) {
 			faults = append(faults, e)
 		}
 	}
@@ -191,12 +193,28 @@ func annotationsOf(rec *record.Record, until int64) (all []porcupine.Annotation)
 		for busy[row] > int64(e.At) {
 			row++
 		}
-		end := min(int64(e.At)+e.Int("for"), until)
+		end, text := min(endOfFault(rec, e), until), e.Text
+		if e.Kind != kind.Fault {
+			text = strings.TrimSpace(e.Proc + " " + text)
+		}
 		busy[row] = end + 1
 		all = append(all, porcupine.Annotation{
 			Tag: fmt.Sprintf("faults %2d", row), Start: int64(e.At), End: end, BackgroundColor: colour,
-			Description: e.Text, Details: fmt.Sprintf("%v: %s", e.At, e.Str("line")),
+			Description: text, Details: fmt.Sprintf("%v: %s", e.At, cmp.Or(e.Str("line"), text)),
 		})
 	}
 	return all
+}
+
+// endOfFault looks for the release of a held goroutine. Other faults have their length.
+func endOfFault(rec *record.Record, e record.Event) int64 {
+	if e.Kind != kind.Held {
+		return int64(e.At) + e.Int("for")
+	}
+	for _, later := range rec.Events {
+		if later.Kind == kind.Released && later.At >= e.At && later.Proc == e.Proc && later.Str("place") == e.Str("place") {
+			return int64(later.At)
+		}
+	}
+	return math.MaxInt64
 }

@@ -54,13 +54,8 @@ func (s *search) fewerRounds() {
 		return
 	}
 	if s.isRace { // its symptom depends on whether a later round overwrites the wrong value
-		identity, until, best := s.identity, s.until, s.best
 		s.identity, s.until = "", ""
-		defer func() {
-			if s.best == best || s.beginAgain() != nil {
-				s.identity, s.until, s.best = identity, until, best
-			}
-		}()
+		defer func() { s.identity = s.course.violation.Identity() }()
 	}
 	s.cutAtViolation()
 	s.tryWithout(s.keysOf(func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassOperation) }))

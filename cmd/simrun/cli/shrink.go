@@ -54,8 +54,8 @@ The small file is replayed from scratch before it is written. If it does not
 show the violation, the smallest earlier case that does is written instead. If
 there is no such case, the exit code is 4.
 
-For real servers and Go tests, up to 20 similar runs follow the search. The file
-records how many fail, so that replay can tell a fix from luck.
+For real servers and Go tests, 20 similar runs follow the search, or up to 100
+if few fail. The file records how many, so that replay can tell a fix from luck.
 
 If the file for the small case exists and contains another case, the name gets a
 number, unless --force is given.
@@ -193,7 +193,8 @@ type searchEnd struct {
 	flags string // of the command that goes on
 }
 
-// endOf doubles a limit that the search has reached, because the next search may first repeat some of its runs.
+// endOf doubles a limit that the search has reached, because the next search may first repeat some of its runs. It never
+// suggests less than the usual time.
 func (f *shrinkFlags) endOf(res *shrink.Result, isInterrupted bool, searchRuns uint64) (end searchEnd) {
 	switch {
 	case res.Whole:
@@ -205,7 +206,7 @@ func (f *shrinkFlags) endOf(res *shrink.Result, isInterrupted bool, searchRuns u
 			end.by += ", which also counts the runs that check the result"
 		}
 	default:
-		end.by, end.flags = fmt.Sprint("--time ", f.time), fmt.Sprint(" --time ", 2*f.time)
+		end.by, end.flags = fmt.Sprint("--time ", f.time), fmt.Sprint(" --time ", max(2*f.time, usualSearchTime))
 	}
 	if f.fewest != fewestDisturbances {
 		end.flags += " --fewest " + f.fewest

@@ -145,8 +145,8 @@ func TestShrinkKeepsItsCaseAtALimit(t *testing.T) {
 	says(t, cat, ExitViolation, "", "campaign canary --seeds 1 --out . --shrink 0")
 	const shrink = "shrink canary-ES-term-went-back-1.seed --force -o a.seed "
 	for flags, want := range map[string]string{
-		"--time 1ns":                   `cut short by --time 1ns not finished; go on with: .* shrink a.seed --time 2ns `,
-		"--time 1ns --format json":     `shrink a.seed --time 2ns"`,
+		"--time 1ns":                   `cut short by --time 1ns not finished; go on with: .* shrink a.seed --time 2m0s `,
+		"--time 1ns --format json":     `shrink a.seed --time 2m0s"`,
 		"--runs 2 --fewest deliveries": `cut short by --runs 2 not finished; .* --runs 4 --fewest deliveries `,
 	} {
 		if text := says(t, cat, ExitPass, "", shrink+flags); !regexp.MustCompile(want).MatchString(strings.ReplaceAll(text, `\ `, "")) {

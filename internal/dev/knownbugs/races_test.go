@@ -88,7 +88,7 @@ func TestHoldsObeyExceptAndCount(t *testing.T) {
 	c := casesOf(usual, "races", 1)[0]
 	r := must(usual.runRecorded(c))
 	holds := must(usual.run(c, scenarios.RunOptions{})).result.Evidence.Holds
-	if !slices.ContainsFunc(r.record.Events, isHold) || holds.Occurred() == 0 || holds.Occurred() == len(holds) {
+	if !slices.ContainsFunc(r.record.Events, isHold) || holds.Occurred() == 0 || holds.Occurred() == uint64(len(holds)) {
 		t.Errorf("the evidence has %d of %d gaps", holds.Occurred(), len(holds))
 	}
 	spared := classicWith(t, noBug, func(f *clusterfile.File) { f.Servers[0].Except = []string{"goroutine"} })

@@ -137,7 +137,7 @@ func TestPassNamesTheSetupsThatItCouldNotTry(t *testing.T) {
 		f.Survives = slices.DeleteFunc(f.Survives, func(name string) bool { return name == "partition" })
 	})
 	needs := must(server.run(casesOf(server, "old-leader", 1)[0], scenarios.RunOptions{})).result.Evidence.Needs
-	if text := fmt.Sprint(needs); !strings.Contains(text, "the setups elect, take-holders permit partition under [faults]") {
+	if text := fmt.Sprint(needs); !strings.Contains(text, "the setups elect, hold-goroutine, take-holders permit partition under [faults]") {
 		t.Errorf("the needs are %s", text)
 	}
 }

@@ -75,6 +75,9 @@ func (w *world) evidence() evidence.Counts {
 	w.addJumpEvidence(&c)
 	w.addSetupEvidence(&c)
 	w.addSnapshotCrashes(&c)
+	if c.WithFaults > 0 && !w.workload.Bulk.HasGivenUp() {
+		c.Snapshots.FirstLongSeed = nemesic.Snapshots.FirstLongHistory(w.file)
+	}
 	c.Refused = w.counts.refused
 	if most := w.file.MaxDown; most > 0 && most < int64(w.config.Servers) {
 		text := fmt.Sprintf("faults that stop more than %s at once", evidence.Counted(int(most), "server"))

@@ -10,7 +10,6 @@ import (
 	"raftsim/internal/engine/program"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/nemesis"
 )
 
 // snapshotWords has the sentence of each step, and the use of snapshots that it completes.
@@ -40,9 +39,6 @@ func (n *node) countSnapshot(step kind.SnapshotStep, index uint64) {
 func (w *world) concludeSnapshots(c *evidence.Counts) {
 	s, reporting := &c.Snapshots, 0
 	s.Frequent = evidence.One(w.switches.HadFrequentSnapshots())
-	if c.WithFaults > 0 && !w.workload.Bulk.HasGivenUp() {
-		s.FirstLongSeed = nemesis.FirstLongHistory(w.file)
-	}
 	for _, n := range w.servers() {
 		libraries := w.programs.librariesOf(n.role)
 		if reportsSnapshots(libraries) {

@@ -114,7 +114,7 @@ func holdFault() ownFault {
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			h := holdOf(d)
 			place := cmp.Or(d.Value.Text, fmt.Sprint("the gap ", h.Gap))
-			return fmt.Sprintf("while a server %s, a goroutine is held in %s", phaseRows()[h.Phase].words, place)
+			return fmt.Sprintf("a goroutine is held in %s, while its server %s", place, phaseRows()[h.Phase].words)
 		},
 	}}
 }

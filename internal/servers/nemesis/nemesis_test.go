@@ -183,7 +183,7 @@ func TestSeedsDrawEachProfileAndFamily(t *testing.T) {
 	for seed := range uint64(500) {
 		d := Of(f, seed, WayOf(f, seed))
 		profiles, families = append(profiles, d.Name), append(families, d.Families...)
-		if elects := slices.Contains([]string{"elections", "minority", "old-leader", "winners"}, d.Name); elects && d.Servers < 3 || !elects && d.Wide && d.Servers > 3 {
+		if elects := slices.Contains([]string{"elections", "minority", "old-leader", "races", "winners"}, d.Name); elects && d.Servers < 3 || !elects && d.Wide && d.Servers > 3 {
 			t.Errorf("the wide seed %d has %d servers", seed, d.Servers)
 		}
 	}
@@ -193,7 +193,7 @@ func TestSeedsDrawEachProfileAndFamily(t *testing.T) {
 	if got, want := distinct(families), distinct(FaultNames()); got != want {
 		t.Errorf("seeds draw the families %s, want %s", got, want)
 	}
-	if got, want := distinct(profiles), "dense elections forwards leader log long-history majorities minority old-leader plain requests snapshots sweep winners"; got != want {
+	if got, want := distinct(profiles), "dense elections forwards leader log long-history majorities minority old-leader plain races requests snapshots sweep winners"; got != want {
 		t.Errorf("seeds draw the profiles %s, want %s", got, want)
 	}
 }

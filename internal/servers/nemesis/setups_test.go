@@ -75,7 +75,7 @@ func TestOwnModelNeedsKeysForSetups(t *testing.T) {
 		"[workload]\nmodel = 'own'\noperations = { balance = 1, deposit = 1 }\n"
 	const holders = "{[take-holders] needs the model kv, register or log, and one Raft group}"
 	for keys, want := range map[string]string{
-		"":                     "[{[ask-old-leader elect] set current_reads and writes under [workload]} " + holders,
+		"":                     "[{[ask-old-leader elect hold-goroutine] set current_reads and writes under [workload]} " + holders,
 		"writes = ['deposit']": "[{[ask-old-leader] set current_reads and writes under [workload]} " + holders,
 		"writes = ['deposit']\ncurrent_reads = ['balance']": "[" + holders,
 		"writes = ['pay']": "has pay, but there are only the operations balance, deposit",
