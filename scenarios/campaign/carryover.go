@@ -76,11 +76,13 @@ func withFinding(ctx context.Context, c shrink.Config, hang time.Duration) (Writ
 }
 
 // goneFunctions returns Replayed.Gone.
-func goneFunctions(cat *scenarios.Catalogue, c *scenarios.Case, hits []uint32) (names []string) {
+func goneFunctions(cat *scenarios.Catalogue, c *scenarios.Case, hits []uint32, took effects) (names []string) {
 	system, _ := cat.Describe(c.Scenario) // it has made a run
 	asked := map[string]bool{"": true}    // by the name of a place; each question reads the programs
 	for i, d := range c.Overrides {
-		if hits[i] == 0 && system.Lacks != nil && !asked[d.Value.Text] {
+		hasEffect, isKnown := took[d.Key]
+		isIdle := hits[i] == 0 || isKnown && !hasEffect
+		if isIdle && system.Lacks != nil && !asked[d.Value.Text] {
 			asked[d.Value.Text] = true
 			if name := system.Lacks(d); name != "" && !slices.Contains(names, name) {
 				names = append(names, name)

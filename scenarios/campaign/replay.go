@@ -175,7 +175,7 @@ func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenar
 			r.Idle = append(r.Idle, v.Line(d)+remark)
 		}
 	}
-	r.Outcome, r.Gone = outcome(f.Expect, res, r.Missed), goneFunctions(cat, f.Case, res.Hits)
+	r.Outcome, r.Gone = outcome(f.Expect, res, r.Missed), goneFunctions(cat, f.Case, res.Hits, took)
 	if res.Verdict != scenarios.Violation && system.Traits.RunsTests {
 		r.doubt = absentTest(f, res.Evidence.Passed)
 	}

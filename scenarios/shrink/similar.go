@@ -142,7 +142,12 @@ func (s *similar) run(worker int, r *similarRun) {
 		s.followResponses(worker, r)
 	}
 	c := s.config
-	res, err := s.runners[worker].Run(r.made, scenarios.RunOptions{Until: cmp.Or(c.Identity, c.Signature), NoDigest: true, Stop: stopper{s.ctx}})
+	o := scenarios.RunOptions{Until: cmp.Or(c.Identity, c.Signature), NoDigest: true, Stop: stopper{s.ctx}}
+	caught := make(effects)
+	if slices.ContainsFunc(r.made.Overrides, s.isHold) {
+		o.Subjects = caught
+	}
+	res, err := s.runners[worker].Run(r.made, o)
 	isWanted := func(v checker.Violation) bool {
 		return c.Identity == "" && v.Signature() == c.Signature || names.Has(v, c.Identity)
 	}
@@ -154,6 +159,11 @@ func (s *similar) run(worker int, r *similarRun) {
 	}
 	counting := c.counting(res)
 	r.hits, r.passes, r.evidence = res.Hits, counting.Verdict == scenarios.Pass, res.Evidence
+	for i, d := range r.made.Overrides {
+		if s.isHold(d) && !caught[d.Key] { // a run reads such a line even if the program no longer has its gap
+			r.hits[i] = 0
+		}
+	}
 	r.known = counting.Known
 	r.askedDisks = slices.DeleteFunc(ofUnsynced(), func(p sim.Purpose) bool { return res.Fates[p].Asked == 0 })
 	if counting.Verdict == scenarios.Inconclusive {
@@ -167,9 +177,16 @@ func (s *similar) run(worker int, r *similarRun) {
 	}
 }
 
-// needsCauses reports whether only the search for missing syncs can tell if the violations of a run are known.
+// effects says for each timed fault whether it has changed anything. It implements sim.EffectListener.
+type effects map[sim.Key]bool
+
+func (effects) Asked(sim.Key, sim.Time, uint64)  {}
+func (e effects) TookEffect(k sim.Key, yes bool) { e[k] = yes }
+
+// needsCauses reports whether only the search for missing syncs and races can tell if the violations of a run are known.
 func (c *Config) needsCauses(res *scenarios.Result) bool {
-	return c.Known != nil && res.Counts.PowerLosses > 0 && len(res.Violations) > 0
+	mayHaveCause := res.Counts.PowerLosses > 0 || res.Evidence.Holds.Occurred() > 0
+	return c.Known != nil && mayHaveCause && len(res.Violations) > 0
 }
 
 // found returns the case of a run with a violation, without the seeds and delays that the run has not used.

@@ -8,7 +8,9 @@ import (
 	"raftsim/internal/check/names"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
 	"raftsim/scenarios/shrink"
 	"raftsim/sim"
@@ -66,6 +68,46 @@ func TestRaceIsNamedAndShrinksToOneRound(t *testing.T) {
 	faults := slices.DeleteFunc(slices.Clone(small.Case.Overrides), func(d sim.Disturbance) bool { return vocabulary.Class(d) != sim.ClassFault })
 	if len(faults) != 2 {
 		t.Errorf("the small case has %d faults, want a round and a hold", len(faults))
+	}
+}
+
+// An edit can give a gap another hash, and leave its race as it is.
+func TestHoldThatCatchesNothingShowsNoFix(t *testing.T) {
+	enterRoot(t)
+	racy, correct := openBug(t, "lab/start"), openBug(t, "lab/none")
+	f := must(campaign.Read(racy.catalogue, "internal/dev/knownbugs/testdata/cases/lab/start.seed"))
+	recheck := func(server *subject) *shrink.Comparison {
+		search := shrink.Config{Catalogue: server.catalogue, Case: f.Case, Signature: "LIN/not-linearizable", Runs: 2, Workers: 1}
+		return must(shrink.Recheck(t.Context(), search, scenarios.Share{Failed: 5, Runs: 5}))
+	}
+	if now := recheck(correct); now.Now.Runs != 2 || now.Idle != nil {
+		t.Errorf("after a fix that keeps the gap: %v, with the idle lines %v", now, now.Idle)
+	}
+	hold := &f.Case.Overrides[slices.IndexFunc(f.Case.Overrides, func(d sim.Disturbance) bool { return d.Key.Purpose() == nemesis.PurposeHold })]
+	hold.Key, hold.Value.Text = hold.Key.WithOrdinal(1), "main.(*raft).renamed (raft.go:182)"
+	if now := recheck(racy); len(now.Idle) != 1 {
+		t.Errorf("with another hash: %v, with the idle lines %v", now, now.Idle)
+	}
+	if r := must(campaign.Replay(racy.catalogue, f, scenarios.RunOptions{}, campaign.DefaultHang)); len(r.Idle) != 1 || len(r.Gone) != 1 {
+		t.Errorf("with another hash, replay has the idle lines %q, and misses the functions %q", r.Idle, r.Gone)
+	}
+	f.Case.Overrides = slices.DeleteFunc(f.Case.Overrides, func(d sim.Disturbance) bool { return nemesis.IsRace(d.Key.Purpose()) })
+	if r := must(campaign.Replay(racy.catalogue, f, scenarios.RunOptions{}, campaign.DefaultHang)); !strings.Contains(r.Summary(), "no round for this hold") {
+		t.Errorf("without its round, replay says: %s", r.Summary())
+	}
+}
+
+// The turn of a busy server can end just before it reports a gap. Its phase may be over when the report comes.
+func TestBusyServerOutlastsAPhase(t *testing.T) {
+	enterRoot(t)
+	const text = "-- case.toml --\nversion = 1\nscenario = 'calm'\nseed = 1\nbase = 'calm'\nworkload.application = 'native'\nworkload.clients = 1\n" +
+		"workload.keys = 1\nrun.window = '1s'\nrun.behaviour = 10\n-- overrides --\nformed = yes\nrace-write #1 = at 700ms k0 times 1\n"
+	file := must(must(selectSuites([]string{"lab/none"}))[0].load(t.Context(), noBug))
+	file.Work *= 100
+	server := must(buildSubject(t.Context(), file, "-busy"))
+	r := must(server.run(must(server.catalogue.ParseSeedFile("a.seed", []byte(text))).Case, scenarios.RunOptions{NoRemarks: true})).result
+	if r.Verdict != scenarios.Pass || len(r.Evidence.Holds) == 0 {
+		t.Errorf("%v with %d gaps: %v", r.Verdict, len(r.Evidence.Holds), r.Violations)
 	}
 }
 

@@ -78,7 +78,11 @@ func (n *node) atGap(g native.Gap) native.GapAnswer {
 		return native.IgnoreGap
 	}
 	h := &w.holds
-	w.nemesis.Passed(h.phases[n.Proc-1], ordinal, g)
+	phase := h.phases[n.Proc-1]
+	if phase == nemesis.NoPhase { // the turn of a busy server has ended just before its report, and the phase has ended since
+		return native.PassGap
+	}
+	w.nemesis.Passed(phase, ordinal, g)
 	at := slices.IndexFunc(h.armed, func(a armedHold) bool { return a.Gap == ordinal && a.held < a.Times })
 	if at < 0 || n.Proc != h.victim {
 		return native.PassGap

@@ -9,6 +9,7 @@ package nemesis
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -69,6 +70,14 @@ func valueOfHold(times int, isFirst bool) sim.Value {
 // RoundOf returns the number of the round to which a hold belongs.
 func RoundOf(hold sim.Key) uint32 { return uint32(hold.Subject().Epoch) }
 
+// LacksRound reports whether a line is a hold whose round is not among the lines of its case.
+func LacksRound(d sim.Disturbance, lines []sim.Disturbance) bool {
+	isItsRound := func(line sim.Disturbance) bool {
+		return IsRace(line.Key.Purpose()) && line.Key.Subject().Ordinal == RoundOf(d.Key) && !line.Value.Calm()
+	}
+	return d.Key.Purpose() == PurposeHold && !d.Value.Calm() && !slices.ContainsFunc(lines, isItsRound)
+}
+
 // OrdinalOfGap returns 0 for a gap that is not worth a hold.
 func OrdinalOfGap(g native.Gap) uint32 {
 	isDeepInLibrary := !g.Direct && !g.Disk
@@ -81,6 +90,7 @@ func OrdinalOfGap(g native.Gap) uint32 {
 // addHolds takes lines that the fates have given.
 func (n *Nemesis) addHolds(lines []sim.Disturbance) {
 	for _, d := range lines {
+		n.TookEffect(d.Key, false)
 		n.holds = append(n.holds, holdOf(d))
 	}
 }
@@ -98,6 +108,7 @@ func (n *Nemesis) HoldsOf(round uint32) (all []Hold) {
 // Caught is the event of the first goroutine that a line holds. It returns the line as a timed fault, for the record.
 func (n *Nemesis) Caught(h Hold) []sim.Disturbance {
 	n.gaps.countHold(h)
+	n.TookEffect(h.Line.Key, true)
 	h.Line.Value.At = int64(n.cluster.Now()) + 1
 	return []sim.Disturbance{h.Line}
 }
