@@ -56,7 +56,7 @@ func (w *Watcher) excusesByCatchUp(since sim.Time) bool {
 
 // excusesWait reports whether a client may still wait for an answer after the faults.
 func (w *Watcher) excusesWait(cl Client) bool {
-	stillSearches := w.isLeaderHardToFind() && slices.ContainsFunc(w.clients, Client.Wrote)
+	stillSearches := !cl.Wrote() && w.isLeaderHardToFind() && slices.ContainsFunc(w.clients, Client.Wrote)
 	return w.excusesByLoss() || w.exempt(checker.ExemptSlowAnswers, w.config.Slowness.Answers || stillSearches) || w.excusesBySnapshot() ||
 		w.exempt(checker.ExemptFewPlaces, w.outOfLuck(cl)) || w.excusesByOverload()
 }
