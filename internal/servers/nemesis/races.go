@@ -6,7 +6,6 @@ package nemesis
 import (
 	"slices"
 
-	"raftsim/internal/engine/build"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -34,9 +33,14 @@ var races = Profile{
 }
 
 func hasGoServer(f *clusterfile.File) bool {
-	return slices.ContainsFunc(f.Servers, func(r *clusterfile.Role) bool {
-		return slices.ContainsFunc(r.Builds, func(s build.Source) bool { return s.Binary == "" })
-	})
+	for _, role := range f.Servers {
+		for _, source := range role.Builds {
+			if source.Binary == "" {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func focusOnRaces() focus {
