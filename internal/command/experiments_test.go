@@ -103,8 +103,8 @@ func TestFailureComesBeforeItsExperiment(t *testing.T) {
 
 func TestExperimentsCanBeCutShort(t *testing.T) {
 	enterMissingSync(t)
-	const search, cause, cut = "--cluster . campaign mixed --seeds 3 --shrink 0", "DUR/missing-sync: the rename in main.put", "the search for a missing sync was cut short"
-	const off = "the search for a missing sync was off"
+	const search, cause, cut = "--cluster . campaign mixed --seeds 3 --shrink 0", "DUR/missing-sync: the rename in main.put", "the search for its cause was cut short"
+	const off = "the search for its cause was off"
 	for folder, out := range map[string]string{
 		"off":    simrun(t, cli.ExitViolation, search+" --out off --experiments off", off),
 		"late":   simrun(t, cli.ExitViolation, search+" --out late --experiments 20ms", cut),

@@ -119,6 +119,9 @@ const cutShortLine = "Not fully shrunk: the search for a smaller case was cut sh
 // CutShort reports whether a seed file comes from a search for a smaller case that did not finish.
 func CutShort(f *scenarios.SeedFile) bool { return strings.Contains(f.Human, cutShortLine) }
 
+// IsSearched reports whether a file has the name of the result of a search for a smaller case.
+func IsSearched(path string) bool { return strings.Contains(filepath.Base(path), SmallSuffix) }
+
 // unmark removes the mark that an earlier search has left in a file with the same case.
 func unmark(path string) error {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {

@@ -2,6 +2,7 @@ package explain
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -130,4 +131,30 @@ func TestACaseAsFoundMayNotNeedItsSteps(t *testing.T) {
 	p.timer("east")
 	e := explanationOf(t, p.broken(checker.ElectionSafety, "east"))
 	mustContain(t, written(t, e, TextOptions{AsFound: true}), "What the failure may need")
+}
+
+func TestAnIsolationEndsWithAllFaults(t *testing.T) {
+	cat := catalogue(t, scenarios.Scenario{Name: "calm", Doc: "no faults", Make: func(uint64) *scenarios.Case {
+		return &scenarios.Case{Scenario: "calm", Seed: 1, Options: scenarios.Defaults()}
+	}})
+	file, err := cat.ParseSeedFile("a.seed", []byte(`-- case.toml --
+version = 1
+scenario = "calm"
+seed = 1
+base = "calm"
+run = { window = "1s" }
+-- overrides --
+isolate n2 #0 = at 500ms for 10s both
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, _, err := scenarios.NewRunner(cat).Record(file.Case, nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	at := slices.IndexFunc(r.Events, func(e record.Event) bool { return e.Str("name") == "isolate" })
+	if words := (&history{Record: r}).endsEarly(&r.Events[at]); !strings.Contains(words, "at 1s, cuts that short") {
+		t.Errorf("the fault ends with %q", words)
+	}
 }

@@ -53,3 +53,42 @@ func TestNamesOfOperationsMeanNothingForAnOwnJudge(t *testing.T) {
 		t.Error(e.Why)
 	}
 }
+
+func TestTheEndOfAllFaultsHealsALinkEarly(t *testing.T) {
+	for name, want := range map[string]bool{"isolate": true, "repartition": false, "clock-jump": false} {
+		p := newPlay()
+		p.timer("west")
+		p.add("", kind.Fault, "it strikes west", "name", name, "strikes", []string{"west"}, "for", int64(400e6))
+		if name != "clock-jump" {
+			p.add("east", kind.Link, "", "to", "west", "cut", 1)
+		}
+		p.timer("west")
+		p.FaultsEnd = sim.Time(p.now)
+		p.add("east", kind.Link, "", "to", "west", "cut", 0)
+		e := explanationOf(t, p.broken(checker.Crash, "west"))
+		if strings.Contains(e.Needs[1], "cuts that short") != want {
+			t.Errorf("%s: %q", name, e.Needs)
+		}
+	}
+}
+
+func TestARemovalIsNoFault(t *testing.T) {
+	for how, want := range map[string]string{"removal": "since its first stop", "crash": "since its first fault"} {
+		p := newPlay()
+		p.System = realServers
+		p.timer("west")
+		p.add("west", kind.Ended, "ends", "how", how)
+		p.timer("west")
+		mustContain(t, written(t, explanationOf(t, p.broken(checker.Crash, "west")), TextOptions{}), want)
+	}
+}
+
+func TestALogOfVotesIsReadFromTheLastStart(t *testing.T) {
+	p := newPlay()
+	p.System = realServers
+	p.timer("east")
+	p.log("east", "voted for west")
+	p.add("east", kind.Started, "starts again")
+	p.add("east", kind.Led, "leads in term 2", "term", 2)
+	mustContain(t, written(t, explanationOf(t, p.broken(checker.ElectionSafety, "east")), TextOptions{}), "it has logged none since it last started")
+}

@@ -113,7 +113,7 @@ func (e *Explanation) writeGoroutines(p *page) {
 			}
 		}
 		if len(places) > 0 {
-			wrap(w, "  ", "    ", "The others of the servers wait at "+strings.Join(places, ", ")+".")
+			wrap(w, "  ", "    ", "Some others of the servers wait at "+strings.Join(places, ", ")+".")
 		}
 		if left > 0 {
 			fmt.Fprintf(w, "  ... %d more: --all shows them\n", left)

@@ -128,20 +128,24 @@ func (h *history) faults() (all []record.Event) {
 	return append(all, untraced...)
 }
 
-// endsEarly returns words to append to a fault whose server is back before its time, because all faults end.
+// endsEarly returns words to append to a fault whose server or link is back before its time, because all faults end.
 func (h *history) endsEarly(fault *record.Event) string {
 	due := fault.At + sim.Time(fault.Int("for"))
 	if fault.At >= h.FaultsEnd || due <= h.FaultsEnd || fault.Int("message") == 1 {
 		return ""
 	}
-	struck := fault.Strs("strikes")
+	struck, hasCut := fault.Strs("strikes"), false
+	mayBeReplaced := fault.Str("name") == "repartition" // its words give only the longest time
 	for i := h.Index(fault.Number) + 1; i < len(h.Events) && h.Events[i].At < due; i++ {
 		e := &h.Events[i]
 		if len(struck) == 0 && e.At == fault.At && e.Kind != kind.Fault {
 			struck = h.struckBy(e)
 		}
-		isBack := e.Kind == kind.Started || e.Kind == kind.Resumed
-		if e.At >= h.FaultsEnd && isBack && slices.Contains(struck, e.Proc) {
+		isTheirLink := e.Kind == kind.Link && (len(struck) == 0 || slices.Contains(struck, e.Proc) || slices.Contains(struck, e.Str("to")))
+		hasCut = hasCut || isTheirLink && e.At == fault.At && e.Int("cut") == 1
+		isHealed := isTheirLink && hasCut && e.Int("cut") == 0 && !mayBeReplaced
+		isBack := (e.Kind == kind.Started || e.Kind == kind.Resumed) && slices.Contains(struck, e.Proc)
+		if e.At >= h.FaultsEnd && (isBack || isHealed) {
 			return fmt.Sprintf("; the end of all faults, at %v, cuts that short", h.FaultsEnd)
 		}
 	}
@@ -215,7 +219,7 @@ func (h *history) sentences(of []record.Event, noun string) (all []string) {
 	for i, name := range names {
 		names[i] = fmt.Sprintf("%s (%d)", name, count[name])
 	}
-	return []string{sentences.Counted(len(of), noun) + " before the violation: " + sentences.List(names) + "."}
+	return []string{sentences.Counted(len(of), noun) + " that can have influenced the violation: " + sentences.List(names) + "."}
 }
 
 // capital begins a sentence with a capital letter, unless its first word names a process.

@@ -17,7 +17,7 @@ const realServers = "native"
 type odd struct {
 	servers []string
 	since   sim.Time
-	when    string   // that time in words: "the first fault"
+	when    string   // that time in words: "its first fault"
 	serves  sim.Time // the end of the first starts: a client has an answer, or a fault strikes
 }
 
@@ -46,15 +46,28 @@ func (h *history) findOdd(operations []Operation, shrunk bool) odd {
 		return o
 	}
 	o.servers = h.suspects(operations, struck, shrunk)
+	whose := "its" // other servers can have earlier and later faults
+	if len(o.servers) > 1 {
+		whose = "their"
+	}
 	for _, e := range struck {
 		if slices.ContainsFunc(h.struckBy(e), o.names) {
-			if o.since, o.when = e.At, "the last fault"; shrunk {
-				o.when = "the first fault"
+			o.since, o.when = e.At, whose+" last "+strikeName(e)
+			if shrunk {
+				o.when = whose + " first " + strikeName(e)
 				break
 			}
 		}
 	}
 	return o
+}
+
+// strikeName returns the noun for an event that strikes a server. A server also ends by itself, or because an operator removes it.
+func strikeName(e *record.Event) string {
+	if how := e.Str("how"); e.Kind == kind.Ended && how != "crash" && how != "power" {
+		return "stop"
+	}
+	return "fault"
 }
 
 // firstReached returns when a server first showed the position of the last agreement before a difference. In an idle

@@ -74,7 +74,7 @@ func (h *history) votesOfServer(at int) (text string) {
 	}
 	text = h.lastPacket(won)
 	if logged == nil {
-		return text + " raftsim does not see which votes it counted, and its log names none."
+		return text + " raftsim does not see which votes it counted, and it has logged none since it last started."
 	}
 	logged = logged[max(0, len(logged)-2*h.Servers):]
 	return text + " Its last " + sentences.Counted(len(logged), "log line") + " about votes:" + strings.Join(logged, "")

@@ -21,6 +21,8 @@ type Summary struct {
 	Scenario string
 	Seed     uint64
 	Case     string // the seed file of the run
+	// Searched: the case is known to come from a search for a smaller case.
+	Searched bool
 	// CutShort: the case comes from a search for a smaller case that did not finish.
 	CutShort bool
 	// Command begins a command that can run the case; "" if every simrun can.

@@ -104,7 +104,8 @@ func (w *Watcher) resolveProposals(n *Server, includeSuperseded bool) {
 		if o.leaderGone {
 			w.countSituation(n, SituationUncommittedSurvives)
 		}
-		if n.status.Role == raft.StateLeader && n.status.Term > o.term {
+		newest, _ := w.judges.LedgerAt(end)
+		if n.status.Role == raft.StateLeader && n.status.Term > o.term && newest.EntryTerm == n.status.Term {
 			w.countSituation(n, SituationOldTermCommitted)
 		}
 	}

@@ -89,6 +89,7 @@ type story struct {
 	saidLeads     bool         // the line says that a round of heartbeats has confirmed the leader
 	leaseRead     operation    // the lease read that the line says the server received
 	asked         turn         // in which a read was last requested, or a read index
+	steppedDown   turn         // in which a leader last stepped down within its term
 	answered      bool         // the server has answered the message that it is handling
 	choices       map[operation]string
 	refusals      map[voteQuestion]string // why the voter may refuse, in the words of its line

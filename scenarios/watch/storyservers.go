@@ -74,7 +74,8 @@ func (s *story) committed(n *Server, from, to uint64, first bool) {
 	if first {
 		f = log.changed(kind.Committed, from, to)
 	}
-	if first && n.status.Role == raft.StateLeader {
+	hasJustLed := s.steppedDown == turn{s.watcher.run.Now(), n.proc} // a leader that commits its own removal reports both at once
+	if first && (n.status.Role == raft.StateLeader || hasJustLed) {
 		s.addClause(n.proc, f, "commits %s", log.contentText(from, to))
 	} else {
 		s.addClause(n.proc, f, "learns that %s %s committed", log.indexText(from, to), isOrAre(from, to))
@@ -120,6 +121,7 @@ func (s *story) roleChanged(n *Server, st *raft.Status) {
 	switch {
 	case led && st.Role != raft.StateLeader && st.Term == was.Term:
 		s.addClause(n.proc, as(kind.SteppedDown, "term", st.Term).milestone(), "steps down%s", s.stepDownWords(n, st))
+		s.steppedDown = turn{s.watcher.run.Now(), n.proc}
 		s.drawPending = true
 	case led && st.Term != was.Term:
 		s.addClause(n.proc, as(kind.SteppedDown, "term", st.Term).milestone(), "steps down%s", s.termWords(n, st.Term))
@@ -150,7 +152,7 @@ func (s *story) roleChanged(n *Server, st *raft.Status) {
 
 func (s *story) oldTermNotCounted(n *Server, index uint64) {
 	if s != nil {
-		s.addClause(n.proc, s.log(n.proc).entriesAs(kind.NotCommitted, index, index), "does not commit %s although a majority has it: it is from an earlier term", s.log(n.proc).indexText(index, index))
+		s.addClause(n.proc, s.log(n.proc).entriesAs(kind.NotCommitted, index, index), "does not commit %s, an entry of an earlier term, although a majority has it", s.log(n.proc).indexText(index, index))
 	}
 }
 

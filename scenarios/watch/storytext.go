@@ -1,7 +1,6 @@
 package watch
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -26,6 +25,8 @@ func (s *story) show(e *raft.Entry) shownEntry {
 	switch {
 	case shown.members && raft.DecodeConfChange(e.Data, &c) != nil:
 		shown.content = "members"
+	case shown.members && len(c.Result.Voters) == 0:
+		shown.content = changesText(c.Changes)
 	case shown.members:
 		shown.content = membersText(&c.Result)
 	case len(e.Data) == 0:
@@ -39,8 +40,21 @@ func (s *story) show(e *raft.Entry) shownEntry {
 	return shown
 }
 
+// changesText describes a change whose entry lacks the members that result from it.
+func changesText(changes []raft.ConfChangeSingle) string {
+	if len(changes) == 0 {
+		return "end of the joint configuration"
+	}
+	var parts []string
+	for _, c := range changes {
+		verb := map[raft.ConfChangeType]string{raft.ConfChangeAddVoter: "new voter", raft.ConfChangeAddLearner: "new learner", raft.ConfChangeRemove: "removal of"}[c.Type]
+		parts = append(parts, fmt.Sprintf("%s n%d", verb, c.ID))
+	}
+	return strings.Join(parts, ", ")
+}
+
 func membersText(c *raft.ConfState) string {
-	text := "members " + cmp.Or(serversText(c.Voters), "unknown")
+	text := "members " + serversText(c.Voters)
 	if len(c.Outgoing) > 0 {
 		text += " jointly with " + serversText(c.Outgoing)
 	}

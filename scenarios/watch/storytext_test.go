@@ -3,6 +3,8 @@ package watch
 import (
 	"strings"
 	"testing"
+
+	"raftsim/raft"
 )
 
 func TestBreakAt(t *testing.T) {
@@ -65,5 +67,19 @@ func TestShownLog(t *testing.T) {
 	log.append(12, shownEntry{term: 8, content: "z"}) // the log does not know the entries in between
 	if got := log.indexText(10, 12); got != "10-11, 12/t8" {
 		t.Errorf("after a gap: %q", got)
+	}
+}
+
+func TestAChangeWithoutItsResultIsNamed(t *testing.T) {
+	changes := []raft.ConfChangeSingle{{Type: raft.ConfChangeAddVoter, ID: 4}, {Type: raft.ConfChangeAddLearner, ID: 5}, {Type: raft.ConfChangeRemove, ID: 1}}
+	for want, change := range map[string]raft.ConfChange{
+		"new voter n4, new learner n5, removal of n1": {Changes: changes},
+		"end of the joint configuration":              {},
+		"members n2, n4":                              {Changes: changes, Result: raft.ConfState{Voters: []uint64{2, 4}}},
+	} {
+		entry := raft.Entry{Type: raft.EntryConfChange, Data: raft.AppendConfChange(nil, &change)}
+		if got := new(story).show(&entry).content; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }

@@ -154,10 +154,6 @@ func writeUnfinished(w io.Writer, res *scenarios.Result, limit further.Limit, co
 	if limit == further.Off {
 		state = "off"
 	}
-	cause := "a missing sync"
-	if res.Counts.PowerLosses == 0 {
-		cause = "a wrong clock"
-	}
-	writeItem(w, "the search for "+cause+" was ", state)
+	writeItem(w, "the search for its cause was ", state)
 	fmt.Fprint(w, commandLines(campaign.Command{What: "finish", Line: commands[0].Line}))
 }

@@ -124,13 +124,14 @@ func (a *app) explainFile(path string, all bool, follow []string, hang time.Dura
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	hasManyDelays := e.Violation.Property == checker.Test && len(e.Needs) > explainedFaults+1 // a campaign lists all delays of a short test
-	isAsFound := !strings.Contains(filepath.Base(path), campaign.SmallSuffix)
+	isAsFound := !run.Searched && !campaign.IsSearched(path)
 	e.Shrunk = e.Shrunk && !run.cutShort && !(isAsFound && hasManyDelays)
 	tested := testedInRecord(&run.Summary)
 	if !run.saved {
 		tested = a.tested(run.Scenario)
 	}
 	if a.json() {
+		e.Shrunk = e.Shrunk && !isAsFound
 		report := explainReport(&run.Summary, e)
 		report.Tested = tested
 		if !run.saved {

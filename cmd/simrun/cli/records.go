@@ -50,6 +50,7 @@ func (a *app) focusedRecord(c *scenarios.Case, text []byte, name string, hang ti
 		return nil, file.Expect, err
 	}
 	guest.Focus(r, file)
+	r.Searched = campaign.IsSearched(name)
 	if guest.IsRecorded(r, file.Expect) {
 		r.Case = string(text)
 		return r, file.Expect, nil

@@ -117,6 +117,7 @@ func TestATitleBlamesNoFault(t *testing.T) {
 	for want, v := range map[string]checker.Violation{
 		"Failure: get missed a write":       {Rule: "not-linearizable", Parts: checker.Parts{Headline: "get missed a write after a power loss"}},
 		"Failure: write lost":               {Rule: "write-lost", Parts: checker.Parts{Headline: "after a restart"}},
+		"Failure: replicas differ":          {Rule: "replicas-differ", Mark: "after a restart"},
 		"A server does not get ready":       {Property: checker.Liveness, Rule: "server-not-ready"},
 		"Failure: exit code 1 after a read": {Rule: "program-ended", Mark: "exit code 1 after a read"},
 	} {
@@ -139,4 +140,16 @@ func TestSnapshotsAndMilestonesAreSteps(t *testing.T) {
 	files := Files(w.Finish(record.Summary{System: "native", Verdict: "violation", Findings: []record.Finding{{Violation: v}}}), machinecopy.Moment{})
 	mustHave(t, files, "2. 0.000000 s: Wait until 1 has written snapshot 9.", "3. 0.000000 s: Wait until 1 has restored snapshot 9.",
 		"See 1 reach its milestone `caught up`.", "1 restored the snapshot of index 9")
+}
+
+func TestBothLeadersShowTheFailure(t *testing.T) {
+	w := new(record.Writer)
+	w.AddProcess(1, "server")
+	w.Add(1, kind.Command, "", "args", []string{"server"})
+	first, second := w.Add(1, kind.Led, "", "term", 2), w.Add(2, kind.Led, "", "term", 2)
+	rec := w.Finish(record.Summary{})
+	rec.Event(second).Step = 7
+	v := checker.Violation{Property: checker.ElectionSafety, Rule: "two-leaders-in-term", Step: 7}
+	rec.Findings = []record.Finding{{Violation: v, Shows: second, Contradicts: []uint64{first}}}
+	mustHave(t, Files(rec, machinecopy.Moment{}), "they show the failure: 2, 3.", "Expected: At most one server wins the election of a term.\n")
 }

@@ -230,7 +230,8 @@ func title(f record.Finding) string {
 		}[f.Rule]
 		return strings.TrimSuffix(cmp.Or(outage, "Failure: "+f.Rule)+": "+f.Mark, ": ")
 	}
-	if f.Parts.Headline == "" {
+	namesOnlyFault := slices.Contains([]string{sentences.NoRestart, sentences.AfterRestart, sentences.AfterPowerLoss}, f.Mark)
+	if f.Parts.Headline == "" && !namesOnlyFault {
 		return "Failure: " + cmp.Or(f.Mark, f.Rule)
 	}
 	// A name also says which faults came in between. A title would blame them.
@@ -263,6 +264,10 @@ func expected(f record.Finding) string {
 		return "A write stays once a server has acknowledged it or shown its value."
 	case "not-linearizable":
 		return "The responses are linearizable: each request takes effect at one moment between its start and its response."
+	case "replicas-differ":
+		return "Servers at the same position have the same state."
+	case "two-leaders-in-term":
+		return "At most one server wins the election of a term."
 	case "own-judge":
 		return "The responses keep this guarantee, which the test client checks: " + f.Mark + "."
 	}

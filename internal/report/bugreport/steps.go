@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/checker"
 	"raftsim/internal/run/kind"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
@@ -57,7 +58,8 @@ func (r *report) steps() (all []step) {
 		if e.Int("bulk") != 0 {
 			g = groupBulk
 		}
-		shows := slices.Contains(r.finding.Contradicts, e.Number)
+		isLastWinner := e.Kind == kind.Led && r.finding.Property == checker.ElectionSafety && e.Step == r.finding.Step
+		shows := slices.Contains(r.finding.Contradicts, e.Number) || isLastWinner
 		if shows {
 			g, text = groupAlways, text+" **This is a part of the failure.**"
 		}

@@ -50,6 +50,7 @@ type header struct {
 	Processes        []process `json:"processes"`
 	Counters         values    `json:"counters,omitempty"`
 	Case             string    `json:"case"`
+	Searched         bool      `json:"searched,omitempty"`
 	CutShort         bool      `json:"cut_short,omitempty"`
 	Command          string    `json:"command,omitempty"`
 	Given            []event   `json:"given,omitempty"`

@@ -226,7 +226,7 @@ func (h *header) summary() (record.Summary, error) {
 	text := sim.Printable
 	s := record.Summary{
 		System: text(h.System), Build: text(h.Build), Scenario: text(h.Scenario), Seed: h.Seed, Case: sentences.PrintableLines(h.Case),
-		CutShort: h.CutShort, Command: text(h.Command),
+		Searched: h.Searched, CutShort: h.CutShort, Command: text(h.Command),
 		Noisy: h.Noisy, ListedOperations: h.ListedOperations, Servers: h.Servers, Spares: h.Spares, Clients: h.Clients,
 		Verdict: h.Verdict, Undecided: text(h.Undecided), Steps: h.Steps, FaultsEnd: sim.Time(h.FaultsEnd), End: sim.Time(h.End),
 		Counters: h.Counters, Dropped: h.Dropped, WholeFrom: sim.Time(h.WholeFrom), WholeUntil: sim.Time(h.WholeUntil),

@@ -36,7 +36,7 @@ func headerOf(r *record.Record) *header {
 		Verdict: r.Verdict, Undecided: r.Undecided, Exemptions: r.Exemptions, Digest: scenarios.FormatDigest(r.Digest), Steps: r.Steps,
 		FaultsEnd: int64(r.FaultsEnd), End: int64(r.End), Dropped: r.Dropped, WholeFrom: int64(r.WholeFrom), WholeUntil: int64(r.WholeUntil),
 		Noisy: r.Noisy, ListedOperations: r.ListedOperations, Servers: r.Servers, Spares: r.Spares, Clients: r.Clients,
-		Counters: r.Counters, Case: r.Case, CutShort: r.CutShort, Command: r.Command,
+		Counters: r.Counters, Case: r.Case, Searched: r.Searched, CutShort: r.CutShort, Command: r.Command,
 	}
 	for _, p := range r.Processes {
 		h.Processes = append(h.Processes, process(p))

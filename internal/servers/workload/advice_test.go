@@ -25,3 +25,11 @@ func TestAdviceIfOnlySomeServersRefuse(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOperatorUsesNoKey(t *testing.T) {
+	for name, want := range map[string]string{requests.ReplaceMember: "replace-member", "get": "get k0"} {
+		if got := withKey(name, "k0"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -87,7 +87,8 @@ func (c *client) debt() (rule, text string) {
 	if c.paid > 0 && c.next.verb == w.plan.final[0] {
 		rule = "no-final-reads"
 	}
-	return rule, fmt.Sprintf("c%d has no answer to %s k%d (for which it was told to ask n%d)", c.id, w.plan.verbs[c.next.verb].name, c.next.key, c.next.server)
+	what := withKey(w.plan.verbs[c.next.verb].name, fmt.Sprint("k", c.next.key))
+	return rule, fmt.Sprintf("c%d has no answer to %s (for which it was told to ask n%d)", c.id, what, c.next.server)
 }
 
 // lacksTime reports whether the client gets its final answers, and has spent most of its time on them.

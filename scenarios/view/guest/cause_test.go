@@ -2,6 +2,7 @@ package guest_test
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
@@ -67,6 +68,7 @@ func TestCauseIsNotTheWrongRead(t *testing.T) {
 
 func TestSectionsHaveTheTextOfExplain(t *testing.T) {
 	rec := lostWrite(t, kind.DiskWiped)
+	rec.Searched = true
 	e, err := explain.FromRecord(rec, "")
 	if err != nil {
 		t.Fatal(err)
@@ -131,6 +133,17 @@ func TestDifferenceFromTheRecordedRun(t *testing.T) {
 		}
 		if got := guest.Difference(rec, scenarios.Expect{Verdict: scenarios.Unstated}); got != "" {
 			t.Errorf("a file without a result gets %q", got)
+		}
+	}
+}
+
+func TestOnlyASearchShowsWhatAFailureNeeds(t *testing.T) {
+	for searched, want := range map[bool]string{true: "What the failure needs", false: "What the failure may need"} {
+		rec := lostWrite(t, kind.DiskWiped)
+		rec.Searched = searched
+		hasHead := func(s explain.Section) bool { return s.Head == want }
+		if sections := whyOf(t, rec).Sections; !slices.ContainsFunc(sections, hasHead) {
+			t.Errorf("no section is called %q: %+v", want, sections)
 		}
 	}
 }

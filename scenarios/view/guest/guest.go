@@ -6,6 +6,7 @@ import (
 	"maps"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
@@ -32,7 +33,7 @@ type Request struct {
 	ID       int    `json:"id"`
 	Menu     bool   `json:"menu"`
 	File     string `json:"file"`
-	Name     string `json:"name"` // of the file, for errors
+	Name     string `json:"name"` // of the file
 	Servers  int    `json:"servers"`
 	Scenario string `json:"scenario"`
 	Seed     string `json:"seed"`
@@ -109,6 +110,7 @@ func (g *Guest) answer(q *Request) (err error) {
 			return err
 		}
 		Focus(rec, file)
+		rec.Searched = campaign.IsSearched(q.Name) && len(q.Changes)+len(q.Set) == 0
 	}
 	if q.Brief {
 		g.tell(q.ID, "done", summary(rec))

@@ -95,7 +95,7 @@ func (g *Guest) conclude(id int, rec *record.Record, done *Done) {
 		why := Why{
 			Needs: e.Needs, Broken: e.Broken, Steps: e.Past, Events: whyEvents(e.Events), Key: whyEvents(e.Key),
 			Contradicts: f.Contradicts, Shows: f.Shows, Stopped: int64(e.Stopped),
-			Cause: causeOf(rec, e), Sections: e.Sections(explain.TextOptions{CutShort: rec.CutShort}),
+			Cause: causeOf(rec, e), Sections: e.Sections(explain.TextOptions{CutShort: rec.CutShort, AsFound: !rec.Searched}),
 		}
 		for _, o := range e.Operations {
 			why.Operations = append(why.Operations, o.Name)
