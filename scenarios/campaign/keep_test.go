@@ -154,6 +154,7 @@ func TestTotalsAddEveryField(t *testing.T) {
 	if n < 550 {
 		t.Fatalf("only %d counters found", n)
 	}
+	one.Evidence.Snapshots.FirstLongSeed = 0 // it counts nothing
 	var sum Totals
 	sum.Merge(&one)
 	sum.Merge(&one)

@@ -28,6 +28,11 @@ func firstRace(t *testing.T, server *subject) (*scenarios.Case, *trial) {
 	return nil, nil
 }
 
+// withCauses makes a run with its experiments.
+func withCauses(server *subject, c *scenarios.Case) *scenarios.Result {
+	return must(campaign.Guarded(server.catalogue, c, scenarios.RunOptions{NoRemarks: true}, hang))
+}
+
 func TestSearchFindsRacesAndTheirCasesRepeat(t *testing.T) {
 	enterRoot(t)
 	for _, bug := range []string{"races/office", "races/close", "lab/snapindex", "lab/start"} {
@@ -50,7 +55,7 @@ func TestRaceIsNamedAndShrinksToOneRound(t *testing.T) {
 	enterRoot(t)
 	server := openBug(t, "lab/snapindex")
 	drawn, hit := firstRace(t, server)
-	v, _ := must(server.run(drawn, scenarios.RunOptions{})).result.Primary()
+	v, _ := withCauses(server, drawn).Primary()
 	const name = names.RuleRace + ": a race in main.(*service).takeSnapshot"
 	if names.Of(v) != name || !strings.Contains(v.Race.Position, "main.go:") || !strings.Contains(v.Race.Meanwhile, "acknowledged") {
 		t.Errorf("the finding is %s, with %+v", names.Of(v), v.Race)
@@ -116,7 +121,7 @@ func TestFailureThatNeedsNoHoldIsNoRace(t *testing.T) {
 	enterRoot(t)
 	server := openBug(t, "classic/merge")
 	drawn, _ := firstRace(t, server)
-	for _, v := range must(server.run(drawn, scenarios.RunOptions{})).result.Violations {
+	for _, v := range withCauses(server, drawn).Violations {
 		if v.Race.Gap != "" {
 			t.Errorf("seed %d blames %+v", drawn.Seed, v.Race)
 		}
