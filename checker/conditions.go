@@ -8,6 +8,7 @@ func (r Rule) Conditions() string { return conditions()[r.Signature()] }
 const (
 	whileLeaderWorks = "Time counts only while the leader works and reaches a majority that works, and no write of these servers takes more than " +
 		"half an election timeout. A server whose messages wait for it for more than a heartbeat interval (cluster.step_cost) does not work. " +
+		"Unless the core declares Strict, a server in a later term does not count. " +
 		"The rule does not apply after a clock has exceeded its bound, or with cluster.apply_cost."
 	whileUndisturbed = "The checker counts over 8 election timeouts in which all members work and reach the leader without losses, and leaves out " +
 		"parts of snapshots. The rule does not apply while the membership changes, after a clock has exceeded its bound, or with cluster.apply_cost."

@@ -203,7 +203,7 @@ func (d *Driver) describe(s State, m *raft.Message) {
 	switch {
 	case s.Role == raft.StateLeader:
 		st.Lead = d.cfg.ID
-	case s.Role == raft.StateFollower && m != nil && m.Term == s.Term && isFromLeader(m):
+	case s.Role == raft.StateFollower && m != nil && m.Term == s.Term && isFromLeader(m) && !isBareHeartbeat(m):
 		st.Lead = m.From
 	case s.Role != st.Role || s.Term != st.Term:
 		st.Lead = raft.None

@@ -58,7 +58,7 @@ func (t *Timer) Observe(now int64, m *raft.Message, st *raft.Status) {
 	if redraw {
 		t.draw()
 	}
-	hears := m != nil && m.From == st.Lead && m.Term == st.Term && isFromLeader(m)
+	hears := m != nil && m.From == st.Lead && (m.Term == st.Term || isBareHeartbeat(m)) && isFromLeader(m)
 	if hears {
 		t.heard = t.now
 	}
@@ -70,6 +70,9 @@ func (t *Timer) Observe(now int64, m *raft.Message, st *raft.Status) {
 func isFromLeader(m *raft.Message) bool {
 	return m.Type == raft.MsgApp || m.Type == raft.MsgHeartbeat || m.Type == raft.MsgSnap
 }
+
+// isBareHeartbeat reports whether a heartbeat has no term. It shows that a known leader lives, but not who leads.
+func isBareHeartbeat(m *raft.Message) bool { return m.Type == raft.MsgHeartbeat && m.Term == 0 }
 
 func (t *Timer) draw() { t.timeout = int64(t.cfg.DrawTimeout(t.term)) }
 

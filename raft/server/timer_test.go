@@ -90,3 +90,40 @@ func TestTimerSilence(t *testing.T) {
 		t.Errorf("silent at %d: %v, and then: %v", until-1, timer.Silent(until-1), timer.Silent(until))
 	}
 }
+
+// follower is an adapter whose Raft only enters terms.
+type follower struct {
+	Adapter
+	term uint64
+}
+
+func (f *follower) Step(m raft.Message) { f.term = max(f.term, m.Term) }
+func (f *follower) Flush() State        { return State{Term: f.term} }
+
+// A heartbeat without a term delays the election only if it is from the leader that the server knows.
+func TestHeartbeatsWithoutTerm(t *testing.T) {
+	cfg := raft.Config{ID: 1, ElectionTimeout: time.Second, HeartbeatInterval: 100 * time.Millisecond}
+	newCore := Drive(func(*Driver, Start) Adapter { return &follower{} }, Abilities{})
+	core, err := newCore(cfg, 0, raft.InitialState{ConfState: raft.ConfState{Voters: []uint64{1, 2, 3}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, tc := range []struct {
+		message raft.Message
+		lead    uint64
+		delays  bool
+	}{
+		{raft.Message{Type: raft.MsgHeartbeat, From: 2}, raft.None, false},
+		{raft.Message{Type: raft.MsgApp, From: 2, Term: 1}, 2, true},
+		{raft.Message{Type: raft.MsgHeartbeat, From: 2}, 2, true},
+		{raft.Message{Type: raft.MsgHeartbeat, From: 3}, 2, false},
+	} {
+		before := core.Deadline()
+		if err := core.Step(int64(i+1)*int64(time.Second), &tc.message); err != nil {
+			t.Fatal(err)
+		}
+		if lead, delays := core.Status().Lead, core.Deadline() > before; lead != tc.lead || delays != tc.delays {
+			t.Errorf("message %d: leader %d, delays %v; want %d, %v", i, lead, delays, tc.lead, tc.delays)
+		}
+	}
+}

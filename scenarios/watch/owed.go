@@ -313,13 +313,22 @@ func (n *Server) reachesQuorumSince() sim.Time {
 		}
 		times := n.watcher.times[:0]
 		for _, id := range voters {
-			times = append(times, n.reachesSince(n.watcher.servers[id-1]))
+			times = append(times, n.countsOnSince(n.watcher.servers[id-1]))
 		}
 		slices.Sort(times)
 		since = max(since, times[len(times)/2])
 		n.watcher.times = times
 	}
 	return since
+}
+
+// countsOnSince is reachesSince for a voter whose responses a leader needs. A voter in a later term drops its
+// requests, and only a Strict core promises to tell the leader so.
+func (n *Server) countsOnSince(voter *Server) sim.Time {
+	if voter.status.Term > n.status.Term && !n.watcher.config.Abilities.Strict {
+		return sim.Never
+	}
+	return n.reachesSince(voter)
 }
 
 // reachesSince returns the time since which another server, or n itself, has worked and n has

@@ -86,6 +86,18 @@ func TestOwedAnswers(t *testing.T) {
 			w.clocksBroken = true
 		}, nil},
 		{"a proposal", func(_ *Watcher, n *Server) { n.proposalAnswered(6, nil) }, []string{proposal}},
+		{"a proposal while one follower is in a later term", func(w *Watcher, n *Server) {
+			n.proposalAnswered(6, nil)
+			w.config.Abilities.Strict, w.servers[1].status.Term = false, 2
+		}, []string{proposal}},
+		{"a proposal while both are", func(w *Watcher, n *Server) {
+			n.proposalAnswered(6, nil)
+			w.config.Abilities.Strict, w.servers[1].status.Term, w.servers[2].status.Term = false, 2, 2
+		}, nil},
+		{"a proposal while both are, and must respond", func(w *Watcher, n *Server) {
+			n.proposalAnswered(6, nil)
+			w.config.Abilities.Strict, w.servers[1].status.Term, w.servers[2].status.Term = true, 2, 2
+		}, []string{proposal}},
 		{"a committed proposal", func(_ *Watcher, n *Server) {
 			n.proposalAnswered(6, nil)
 			n.status.Commit = 6

@@ -5,6 +5,7 @@ package servertest
 
 import (
 	"errors"
+	"runtime/debug"
 	"slices"
 	"testing"
 
@@ -57,7 +58,7 @@ func (c *cluster) try(check func(*cluster) bool) {
 		case server.Error:
 			c.wrong("%v", p)
 		default:
-			panic(p)
+			c.wrong("the Raft or its adapter panics: %v\n%s", p, debug.Stack())
 		}
 	}()
 	check(c)

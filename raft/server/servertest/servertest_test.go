@@ -160,6 +160,7 @@ func TestMistakes(t *testing.T) {
 		{"replaced commands count as waiting", wrongCore{drifts: true}, "although this core leads and has applied its whole log"},
 		{"always ready", wrongCore{always: true}, "HasReady: it is still true"},
 		{"begins to lead silently", wrongCore{silent: true}, "HasReady: it is false, although the core has begun to lead"},
+		{"a panic", wrongCore{propose: func(uint64) uint64 { panic("no such entry") }}, "the Raft or its adapter panics: no such entry"},
 		{"no deadline", wrongCore{deadline: true}, "Deadline: after Tick"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
