@@ -34,7 +34,8 @@ func (c driven) Adapter() Adapter { return c.adapter }
 
 // Step implements Core.
 func (c driven) Step(now int64, from *raft.Message) error {
-	if c.isFromFormerMember(from) {
+	hasLeader := c.live.Role == raft.StateLeader || !c.timer.Silent(now)
+	if hasLeader && c.isFromFormerMember(from) {
 		return Error("server: a removed server asks for a vote")
 	}
 	c.now = now
@@ -154,16 +155,16 @@ func (c driven) ReadIndex(now int64, context uint64, lease bool) error {
 }
 
 // Snapshotted implements Core. A server that joins can take a snapshot before it knows a configuration. No
-// server could start from that one.
+// server could start from that one. A Raft that has lost its commit index in a restart keeps its own entries.
 func (c driven) Snapshotted(now int64, meta raft.SnapshotMeta) {
-	if !c.can.Snapshots || meta.Index <= c.snapshot.Index || meta.Index > c.state.Commit || meta.ConfState.IsEmpty() {
+	if !c.can.Snapshots || meta.Index <= c.snapshot.Index || meta.Index > c.live.Commit || meta.ConfState.IsEmpty() {
 		return
 	}
 	first := c.configAt(meta.Index).index
 	c.configs = slices.DeleteFunc(c.configs, func(old configuration) bool { return old.index < first })
 	c.now, c.previous, c.snapshot = now, c.snapshot.Index, meta.Clone()
 	c.disk.compact(meta.Index)
-	if meta.Index > c.forgotten {
+	if meta.Index > c.forgotten && meta.Index <= c.state.Commit {
 		c.forgotten = meta.Index
 		c.adapter.(compacter).Compact(meta.Clone())
 		c.flush(nil)

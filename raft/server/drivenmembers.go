@@ -90,6 +90,7 @@ func (d *Driver) isLeaving() bool {
 
 // isFromFormerMember reports whether a message asks for a vote for a server that is known to be removed.
 // Such a server would depose one leader after the other (thesis §4.2.3). A new member has a newer log.
+// Without a leader, the Raft must see the term of the request: a voter that lags may have spent its vote in it.
 func (d *Driver) isFromFormerMember(m *raft.Message) bool {
 	committed := d.configAt(d.committed()).index
 	knows := func(c configuration) bool { return c.index >= committed && c.conf.IsMember(m.From) }
