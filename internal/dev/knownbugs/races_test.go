@@ -116,10 +116,10 @@ func TestBusyServerOutlastsAPhase(t *testing.T) {
 	}
 }
 
-// The bug merge is no race. Holds are in the run, but must not get the blame.
+// The bug noop is no race. Holds are in the run, but must not get the blame.
 func TestFailureThatNeedsNoHoldIsNoRace(t *testing.T) {
 	enterRoot(t)
-	server := openBug(t, "classic/merge")
+	server := openBug(t, "classic/noop")
 	drawn, _ := firstRace(t, server)
 	for _, v := range withCauses(server, drawn).Violations {
 		if v.Race.Gap != "" {
