@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -82,11 +81,7 @@ func TestReleasedFilesOfEachSystemKeepTheirResults(t *testing.T) {
 	const lost, count = "LIN/not-linearizable: a write was lost after a power loss", `TestCount: t.Error("the count is wrong")`
 	simrun(t, cli.ExitViolation, "replay core.seed", "core.seed: reproduced", "DUR/vote-not-on-disk", "this is the same run")
 	simrun(t, cli.ExitViolation, "replay lost.seed --search 0", "lost.seed: reproduced", lost)
-	out := simrun(t, cli.ExitViolation, "replay test.seed --search 0", "test.seed: reproduced", count)
-	hasSameGo := strings.HasPrefix(runtime.Version(), "go1.26") // another standard library makes other calls
-	if hasSameGo && !strings.Contains(out, "digest 66424cba1db61682,") {
-		t.Errorf("the Go test has another run:\n%s", out)
-	}
+	simrun(t, cli.ExitViolation, "replay test.seed --search 0", "test.seed: reproduced", count) // its digest holds only for the build that wrote it
 	simrun(t, cli.ExitPass, "explain test.record", "the count is wrong", "a new goroutine waits 9.39ms")
 	simrun(t, cli.ExitPass, "test . --runs 100 --workers 1 --shrink 0 --known known.toml", "known, not counted: TEST/failed: "+count)
 
