@@ -197,5 +197,5 @@ func (p *process) Readlink(name string) (string, wasi.Errno) {
 
 // SetModified sets the time of the last change of a file, in nanoseconds since 1970.
 func (p *process) SetModified(name string, at int64) wasi.Errno {
-	return errno(p.disk(name).SetModified(nil, name, true, at))
+	return errno(p.disk(name).SetTimes(nil, name, true, files.Times{Accessed: files.Omit, Modified: at}))
 }

@@ -46,7 +46,7 @@ func showsExplanation(t *testing.T, c *browsertest.Chromium, rec *record.Record)
 	e, err := explain.FromRecord(rec, "")
 	must(t, err)
 	var want strings.Builder
-	e.Write(&want, explain.TextOptions{})
+	e.Write(&want, explain.TextOptions{CutShort: rec.CutShort, AsFound: !rec.Searched})
 	c.Click(browsertest.MiddleOf("#read"))
 	got := c.Run(`[...document.querySelectorAll("#why section")].filter((s) => s.lastChild.checkVisibility())
 		.map((s) => s.firstChild.textContent + "\n" + s.lastChild.textContent).join("\n")`)

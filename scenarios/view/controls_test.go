@@ -22,6 +22,7 @@ func TestChangesOfCalmCluster(t *testing.T) {
 	}
 
 	// A double click cuts the leader off once, and that is an outage. The line for now lies above the band of the cut.
+	c.Wait(`document.querySelector(".server.is-leader") !== null`) // the page draws it in the next frame
 	c.Click(browsertest.MiddleOf(".server.is-leader"))
 	c.Run(`for (const detail of [1, 2]) {
 		time += detail; draw();
