@@ -128,12 +128,33 @@ func (p *Process) closeDescriptor(fd int) {
 	}
 }
 
-func (p *Process) close(c *call, o *open) int64 {
+func (p *Process) close(c *call) int64 {
+	if b := p.progress(c); b != nil {
+		return p.linger(c, b.in)
+	}
+	o := p.open(c.int(0))
+	if o == nil {
+		return failure(linux.EBADF)
+	}
 	if o.isProbe {
 		p.takeNoTime(c)
 	}
 	p.closeDescriptor(c.int(0))
-	return 0
+	return p.linger(c, o)
+}
+
+// linger lets close wait as SO_LINGER says. The descriptor is already free, and the call succeeds however the wait ends.
+func (p *Process) linger(c *call, o *open) int64 {
+	if o.socket == nil || !o.socket.IsLingering() || c.Caller == 0 {
+		return 0
+	}
+	if p.waitFor(c, o, int64(o.socket.Linger()), 0) != later {
+		o.socket.Watch(nil)
+		return 0
+	}
+	o.socket.Watch(func() { p.retry(o) })
+	p.progress(c).restarts = true
+	return later
 }
 
 // duplicateTo is dup2(2) and dup3(2).

@@ -246,6 +246,17 @@ func (p *Process) readlink(c *call, at place) int64 {
 	return p.put(c.Args[2], b[:copy(b, target)])
 }
 
+// chmodOpen is fchmod(2).
+func (p *Process) chmodOpen(c *call, o *open) int64 {
+	switch d := o.Description.(type) {
+	case *imageFile:
+		return failure(linux.EROFS)
+	case interface{ Chmod(uint32) linux.Errno }:
+		return failure(d.Chmod(uint32(c.Args[1])))
+	}
+	return p.refuse(c, linux.EOPNOTSUPP)
+}
+
 // chmod is fchmodat(2) and fchmodat2(2).
 func (p *Process) chmod(c *call, at place) int64 {
 	if c.Args[3]&atNoFollow != 0 {
@@ -324,11 +335,11 @@ func (p *Process) addWatch(c *call, n *files.Notifier) int64 {
 	if errno != 0 {
 		return failure(errno)
 	}
-	const allEvents, opensAndReads = 0xfff, 0x31 // IN_ACCESS, IN_CLOSE_NOWRITE, IN_OPEN
-	if events := c.Args[2] & allEvents; events != 0 && events&^opensAndReads == 0 && !p.config.IgnoresCalls {
-		return failure(linux.EOPNOTSUPP)
-	}
 	if end, _ := p.resolve(at, true); p.inImage(end.path) != nil {
+		const allEvents, opensAndReads = 0xfff, 0x31 // IN_ACCESS, IN_CLOSE_NOWRITE, IN_OPEN
+		if events := c.Args[2] & allEvents; events&^opensAndReads == 0 && !p.config.IgnoresCalls {
+			return failure(linux.EOPNOTSUPP)
+		}
 		return math.MaxInt32 // a watch without events, because the file never changes
 	}
 	return outcome(n.Add(at.dir, at.path, uint32(c.Args[2])))

@@ -142,8 +142,6 @@ func (f *imageFile) serve(c *call) int64 {
 		return f.flock(c)
 	case "fsync", "fdatasync":
 		return 0
-	case "fchmod":
-		return failure(linux.EROFS)
 	case "fallocate":
 		return failure(linux.EBADF)
 	}

@@ -24,7 +24,7 @@ func TestSameAsTheRealKernel(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	t.Run("past", func(t *testing.T) { compareFaults(t, program) })
-	modes := []string{"remap", "gaps", "proc", "notify", "listings", "batches", "refusals", "local", "pktinfo", "advice", "times", "options", "marks"}
+	modes := []string{"remap", "gaps", "proc", "notify", "listings", "batches", "refusals", "local", "pktinfo", "advice", "times", "options", "marks", "chmod"}
 	if l, err := net.Listen("tcp", "[::1]:0"); err == nil {
 		l.Close()
 		modes = append(modes, "pktinfo6", "marks6")
@@ -57,8 +57,17 @@ func TestSameAsTheRealKernel(t *testing.T) {
 func TestACallOfGoFailsWithoutItsEffect(t *testing.T) {
 	m := newWorld(t, 1).n1.start("lacks")
 	m.finish(Exit{})
-	if got, want := m.process.Refused(), []string{"madvise", "rt_sigprocmask", "rt_sigaction", "sendto"}; !slices.Equal(got, want) {
+	if got, want := m.process.Refused(), []string{"madvise", "rt_sigprocmask", "rt_sigaction", "sendto", "fchmod"}; !slices.Equal(got, want) {
 		t.Errorf("refused: %q", got)
+	}
+}
+
+func TestCloseWaitsForThePeerAsLongAsLingerSays(t *testing.T) {
+	w := newWorld(t, 1)
+	w.n1.start("late-reader")
+	w.pass(time.Second)
+	if got, want := w.n2.start("linger").finish(Exit{}), "<nil> 0s\n<nil> 1s\n<nil> 3s\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 // program removes it. In older cases it is an empty regular file.
 type socketFiles struct{ p *Process }
 
-func (s socketFiles) Create(path string) (uint64, linux.Errno) {
+func (s socketFiles) Create(path string, mode uint32) (uint64, linux.Errno) {
 	s.p.unpack(place{s.p.directory, path})
 	at, errno := s.p.resolve(place{s.p.directory, path}, false)
 	if errno = cmp.Or(errno, s.p.refusesName(at)); errno != 0 {
@@ -18,7 +18,7 @@ func (s socketFiles) Create(path string) (uint64, linux.Errno) {
 	}
 	path = at.path
 	if s.p.config.Sockets.Revised() {
-		return s.p.config.Files.MakeSocket(s.p.directory, path)
+		return s.p.config.Files.MakeSocket(s.p.directory, path, mode)
 	}
 	f, errno := s.p.config.Files.Open(s.p.directory, path, linux.O_CREAT|linux.O_EXCL, 0o777)
 	if errno != 0 {

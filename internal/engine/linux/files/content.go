@@ -28,6 +28,9 @@ func (f *File) ReadAt(p []byte, off int64) (int, linux.Errno) {
 	if err != nil { // Linux reads whole pages
 		count = max(0, int((off+int64(count))/BlockSize*BlockSize-off))
 	}
+	if count > 0 {
+		f.notifyOfUse(inAccess)
+	}
 	return partly(count, err)
 }
 

@@ -36,12 +36,12 @@ func (fs *FS) Symlink(target string, dir *File, path string) linux.Errno {
 }
 
 // MakeSocket makes the file of a Unix socket, and returns its inode.
-func (fs *FS) MakeSocket(dir *File, path string) (uint64, linux.Errno) {
+func (fs *FS) MakeSocket(dir *File, path string, mode uint32) (uint64, linux.Errno) {
 	s, errno := fs.vacant(dir, path, false)
 	if errno != 0 {
 		return 0, errno
 	}
-	n, errno := fs.create(s, linux.ModeSocket|0o777&^fs.umask)
+	n, errno := fs.create(s, linux.ModeSocket|mode&^fs.umask)
 	if errno != 0 {
 		return 0, errno
 	}

@@ -8,15 +8,16 @@ import (
 	"raftsim/internal/engine/linux"
 )
 
-// These are the events and flags of inotify(7). There are no events for opening and reading, and
-// IN_EXCL_UNLINK has no effect.
+// These are the events and flags of inotify(7).
 const (
+	inAccess, inCloseRead, inOpen    = 0x1, 0x10, 0x20
 	inModify, inAttrib, inCloseWrite = 0x2, 0x4, 0x8
 	inMovedFrom, inMovedTo           = 0x40, 0x80
 	inCreate, inDelete               = 0x100, 0x200
 	inDeleteSelf, inMoveSelf         = 0x400, 0x800
 	inOverflow, inIgnored            = 0x4000, 0x8000
 	inOnlyDirectory, inNoFollow      = 1 << 24, 1 << 25
+	inOnlyLinked                     = 1 << 26
 	inOnlyNew, inAdd                 = 1 << 28, 1 << 29
 	inDirectory, inOnce              = 1 << 30, 1 << 31
 )
@@ -157,8 +158,11 @@ func (n *inode) unwatch(chosen func(watch) bool) (found bool) {
 }
 
 // notify gives an event to the watches of an inode that want it.
-func (n *inode) notify(e notice) {
-	wants := func(w watch) bool { return w.mask&e.mask&^inDirectory != 0 }
+func (n *inode) notify(e notice) { n.notifyExcept(0, e) }
+
+// notifyExcept leaves out the watches that have a flag.
+func (n *inode) notifyExcept(flag uint32, e notice) {
+	wants := func(w watch) bool { return w.mask&e.mask&^inDirectory != 0 && w.mask&flag == 0 }
 	for _, w := range n.watches {
 		if wants(w) {
 			e.watch = w.number
@@ -178,10 +182,24 @@ func (n *inode) flagged(event uint32) uint32 {
 
 // notifyAt tells the watches of an inode, and those of the directory in which a process has found it.
 func (n *inode) notifyAt(s slot, event uint32) {
-	if n != s.dir {
-		s.dir.notify(notice{mask: n.flagged(event), name: s.name})
+	if len(n.watches)+len(s.dir.watches) == 0 {
+		return
 	}
-	n.notify(notice{mask: n.flagged(event)})
+	var deaf uint32
+	if n != s.dir {
+		if event != inAttrib && s.dir.names.find(s.name) != n {
+			deaf = inOnlyLinked
+		}
+		s.dir.notifyExcept(deaf, notice{mask: n.flagged(event), name: s.name})
+	}
+	n.notifyExcept(deaf, notice{mask: n.flagged(event)})
+}
+
+// notifyOfUse tells the watches that a process opens, reads or closes a description.
+func (f *File) notifyOfUse(event uint32) {
+	if f.isHeard {
+		f.inode.notifyAt(f.slot, event)
+	}
 }
 
 // notifyOfWrite tells the watches of a call that changes bytes or a size, unless it has failed. It returns errno.

@@ -467,7 +467,7 @@ var calls = []call{
 	}},
 	{"socket", func(o *oracle) {
 		dir, path := o.path()
-		_, errno := o.MakeSocket(dir.File, path)
+		_, errno := o.MakeSocket(dir.File, path, 0o777)
 		o.agree(unix.Mknodat(dir.fd, path, unix.S_IFSOCK|0o777, 0), errno)
 	}},
 	{"sync", func(o *oracle) {

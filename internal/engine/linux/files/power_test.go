@@ -133,9 +133,9 @@ func TestALossIsToldWithPathsAndOffsets(t *testing.T) {
 
 func TestASocketFileKeepsItsType(t *testing.T) {
 	m := newMachine(t, POSIX)
-	m.MakeSocket(nil, "synced")
+	m.MakeSocket(nil, "synced", 0o777)
 	m.do("sync /")
-	m.MakeSocket(nil, "unsynced")
+	m.MakeSocket(nil, "unsynced", 0o777)
 	m.do("kill")
 	afterKill := m.tree()
 	m.disk.PowerLoss()

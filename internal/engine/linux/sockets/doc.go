@@ -26,7 +26,6 @@
 // These things differ from Linux:
 //
 //   - There is no congestion control and no Nagle's algorithm. Receive buffers do not grow. The buffers of TCP count only data.
-//   - Close never waits, whatever SO_LINGER says.
 //   - With SO_REUSEPORT, the oldest socket gets all connections or datagrams.
 //   - Two sockets that dial each other are both refused.
 //   - Some options only keep their value. Linux, too, skips TCP_DEFER_ACCEPT with SYN cookies, and TCP_FASTOPEN without a
@@ -34,7 +33,7 @@
 //     only change when TCP sends, or need rules of the network. TCP_INFO has only the state.
 //   - IP_RECVERR reports errors, but their queue stays empty, as if the receive buffer were full.
 //   - A socket can bind a foreign address with IP_FREEBIND or IP_TRANSPARENT, but cannot send from it.
-//   - There is no urgent data, broadcast or multicast. There are no raw sockets. The only control messages are those for the
+//   - Urgent data, broadcast, multicast and raw sockets are missing. The only control messages are those for the
 //     addresses, the traffic class and the hop limit of a datagram.
 //   - TCP dials get their ports in turn. Other ephemeral ports are drawn, but differ from each other and from those of dials.
 //

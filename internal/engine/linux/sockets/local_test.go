@@ -13,7 +13,7 @@ type fileNames struct {
 	last   uint64
 }
 
-func (f *fileNames) Create(path string) (uint64, linux.Errno) {
+func (f *fileNames) Create(path string, _ uint32) (uint64, linux.Errno) {
 	if f.inodes[path] != 0 {
 		return 0, linux.EEXIST
 	}

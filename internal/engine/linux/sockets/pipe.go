@@ -12,6 +12,7 @@ const (
 type pipeEnd struct {
 	watcher
 	inode   uint64
+	mode    uint32 // its permissions
 	content *queue
 	other   *pipeEnd
 	writes  bool
@@ -21,8 +22,8 @@ type pipeEnd struct {
 // Pipe is pipe(2).
 func (s *Stack) Pipe() (read, write linux.Pollable) {
 	s.inodes++
-	r := &pipeEnd{inode: s.inodes, content: new(queue)}
-	r.other = &pipeEnd{inode: r.inode, content: r.content, other: r, writes: true}
+	r := &pipeEnd{inode: s.inodes, mode: 0o600, content: new(queue)}
+	r.other = &pipeEnd{inode: r.inode, mode: r.mode, content: r.content, other: r, writes: true}
 	return r, r.other
 }
 
@@ -83,7 +84,14 @@ func (e *pipeEnd) Unread() int { return e.content.size() }
 
 // Stat implements linux.Description.
 func (e *pipeEnd) Stat() linux.Stat {
-	return linux.Stat{Volume: linux.PipesAndSockets, Inode: e.inode, Mode: linux.ModePipe | 0o600, Links: 1}
+	return linux.Stat{Volume: linux.PipesAndSockets, Inode: e.inode, Mode: linux.ModePipe | e.mode, Links: 1}
+}
+
+// Chmod is fchmod(2).
+func (e *pipeEnd) Chmod(mode uint32) linux.Errno {
+	e.mode = mode & permissions
+	e.other.mode = e.mode
+	return 0
 }
 
 // Close implements linux.Description.

@@ -14,6 +14,7 @@ type Socket struct {
 	stack        *Stack
 	family, kind int
 	inode        uint64
+	mode         uint32 // its permissions
 	options      [optionsEnd]int32
 	err          linux.Errno // is reported once
 
@@ -60,6 +61,7 @@ const (
 	protocolUDP = 17
 	// longestBacklog is the default of somaxconn.
 	longestBacklog = 4096
+	permissions    = 0o7777
 )
 
 // Socket is socket(2). It ignores SOCK_NONBLOCK and SOCK_CLOEXEC.
@@ -88,7 +90,7 @@ func (s *Stack) Socket(family, kind, protocol int) (*Socket, linux.Errno) {
 func (s *Stack) newSocket(p protocol, family, kind int) Socket {
 	s.inodes++
 	return Socket{
-		protocol: p, stack: s, family: family, kind: kind, inode: s.inodes, options: defaults(family, kind),
+		protocol: p, stack: s, family: family, kind: kind, inode: s.inodes, mode: 0o777, options: defaults(family, kind),
 		local: netip.AddrPortFrom(wildcard(family), 0),
 	}
 }
@@ -239,7 +241,13 @@ func (k *Socket) Unsent() int {
 
 // Stat implements linux.Description.
 func (k *Socket) Stat() linux.Stat {
-	return linux.Stat{Volume: linux.PipesAndSockets, Inode: k.inode, Mode: linux.ModeSocket | 0o777, Links: 1}
+	return linux.Stat{Volume: linux.PipesAndSockets, Inode: k.inode, Mode: linux.ModeSocket | k.mode, Links: 1}
+}
+
+// Chmod is fchmod(2). A later Bind of a Unix socket gives these permissions to its file.
+func (k *Socket) Chmod(mode uint32) linux.Errno {
+	k.mode = mode & permissions
+	return 0
 }
 
 // Close implements linux.Description.

@@ -178,7 +178,7 @@ func (t *tcp) confirm(p *packet) {
 		if t.underWay() {
 			t.startTimer(t.timeout())
 		}
-		if !wasWritable && t.isWritable() {
+		if !wasWritable && t.isWritable() || t.orphan {
 			t.notify()
 		}
 	}

@@ -3,6 +3,7 @@ package sockets
 import (
 	"net/netip"
 	"slices"
+	"time"
 
 	"raftsim/internal/engine/linux"
 	"raftsim/sim"
@@ -224,6 +225,23 @@ func (t *tcp) ready() (read, write bool) {
 
 func (t *tcp) addresses() (local, peer Address, connected bool) {
 	return t.address(t.local), t.address(t.peer), t.state == stateOpen
+}
+
+// Linger returns how long close may wait for the peer, by SO_LINGER.
+func (k *Socket) Linger() time.Duration {
+	if !k.on(optionLinger) {
+		return 0
+	}
+	return k.seconds(optionLingerSeconds) // Linux takes a negative time for no limit
+}
+
+// IsLingering reports whether a closed socket has SO_LINGER, and the peer has not yet confirmed all that it has sent.
+func (k *Socket) IsLingering() bool {
+	t, isTCP := k.protocol.(*tcp)
+	if !isTCP || !t.orphan || k.Linger() == 0 {
+		return false
+	}
+	return t.state == stateOpen && !t.endConfirmed()
 }
 
 func (t *tcp) close() {

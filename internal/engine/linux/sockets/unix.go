@@ -11,7 +11,7 @@ import (
 // Names is the file system, as Unix sockets see it.
 type Names interface {
 	// Create makes the file of a socket, and returns its inode. It returns EEXIST if the path exists.
-	Create(path string) (inode uint64, err linux.Errno)
+	Create(path string, mode uint32) (inode uint64, err linux.Errno)
 	// Find returns the inode of a path. It returns EACCES unless the caller may write to it.
 	Find(path string) (inode uint64, err linux.Errno)
 }
@@ -128,7 +128,7 @@ func (u *unix) bind(a Address) linux.Errno {
 	case exists:
 		return linux.EADDRINUSE
 	case s.inFiles(name):
-		file, err := s.names.Create(name)
+		file, err := s.names.Create(name, u.mode)
 		if err == linux.EEXIST {
 			return linux.EADDRINUSE
 		} else if err != 0 {

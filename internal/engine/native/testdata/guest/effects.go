@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"syscall"
@@ -11,6 +12,7 @@ import (
 
 func init() {
 	modes["advice"], modes["times"], modes["options"], modes["lacks"] = useAdvice, useTimes, useOptions, askForMissingEffects
+	modes["chmod"], modes["linger"], modes["late-reader"] = useChmod, closeAndLinger, readLate
 	modes["marks"] = func() {
 		useMarks("127.0.0.1", syscall.IPPROTO_IP, syscall.IP_TOS, syscall.IP_TTL, syscall.IP_RECVTOS, syscall.IP_RECVTTL)
 	}
@@ -51,7 +53,46 @@ func askForMissingEffects() {
 	want(errno, syscall.ENOSYS)
 	udp := must(syscall.Socket(syscall.AF_INET, syscall.SOCK_DGRAM, 0))
 	want(syscall.Sendto(udp, []byte("a"), sendMore, &syscall.SockaddrInet4{Port: 9, Addr: [4]byte{127, 0, 0, 1}}), error(syscall.EOPNOTSUPP))
+	want(syscall.Fchmod(must(syscall.Open("/dev/null", syscall.O_RDONLY, 0)), 0o600), error(syscall.EOPNOTSUPP))
 	check(syscall.Setrlimit(syscall.RLIMIT_STACK, &syscall.Rlimit{Cur: 1 << 20, Max: 1 << 20}))
+}
+
+func useChmod() {
+	var pipe [2]int
+	check(syscall.Pipe(pipe[:]))
+	socket := must(syscall.Socket(syscall.AF_UNIX, syscall.SOCK_STREAM, 0))
+	showModes := func() {
+		for _, fd := range []int{pipe[0], pipe[1], socket} {
+			var s syscall.Stat_t
+			fmt.Println(syscall.Fstat(fd, &s), s.Mode)
+		}
+	}
+	showModes()
+	check(syscall.Fchmod(pipe[1], 0o640))
+	check(syscall.Fchmod(socket, 0o600))
+	showModes()
+	check(syscall.Bind(socket, &syscall.SockaddrUnix{Name: "private"}))
+	fmt.Println(must(os.Stat("private")).Mode())
+}
+
+// readLate lets each connection wait for three seconds.
+func readLate() {
+	listener := must(net.Listen("tcp", ":7"))
+	for {
+		c := must(listener.Accept())
+		time.AfterFunc(3*time.Second, func() { io.Copy(io.Discard, c) })
+	}
+}
+
+// closeAndLinger sends more than the peer's buffer takes, and prints how long close waits.
+func closeAndLinger() {
+	for _, seconds := range []int{-1, 1, 10} {
+		c := must(net.Dial("tcp", "n1:7")).(*net.TCPConn)
+		check(c.SetLinger(seconds))
+		must(c.Write(make([]byte, 1<<20)))
+		start := time.Now()
+		fmt.Println(c.Close(), time.Since(start).Round(time.Second))
+	}
 }
 
 func useTimes() {

@@ -42,7 +42,7 @@ func words(values ...int64) []byte { return must(binary.Append(nil, binary.Littl
 
 // notify waits for events in the poller of the runtime, as the package fsnotify does.
 func notify() {
-	const wanted = syscall.IN_ALL_EVENTS &^ (syscall.IN_OPEN | syscall.IN_ACCESS | syscall.IN_CLOSE_NOWRITE)
+	const wanted = syscall.IN_ALL_EVENTS | syscall.IN_EXCL_UNLINK
 	fd := must(syscall.InotifyInit1(syscall.IN_NONBLOCK | syscall.IN_CLOEXEC))
 	show(syscall.SYS_INOTIFY_ADD_WATCH, fd, "missing", wanted)
 	show(syscall.SYS_INOTIFY_ADD_WATCH, 1, ".", wanted)
@@ -52,7 +52,11 @@ func notify() {
 		check(os.WriteFile("a", []byte("text"), 0o600))
 		check(os.Chmod("a", 0o644))
 		check(os.Rename("a", "b"))
+		must(os.ReadFile("b"))
+		removed := must(os.OpenFile("b", os.O_RDWR, 0))
 		check(os.Remove("b"))
+		must(removed.WriteString("unheard"))
+		check(removed.Close())
 		must(syscall.InotifyRmWatch(fd, uint32(watch)))
 	})
 	events, buffer := os.NewFile(uintptr(fd), "events"), make([]byte, 32)
