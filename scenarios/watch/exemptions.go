@@ -56,8 +56,7 @@ func (w *Watcher) excusesByCatchUp(since sim.Time) bool {
 
 // excusesWait reports whether a client may still wait for an answer after the faults.
 func (w *Watcher) excusesWait(cl Client) bool {
-	stillSearches := !cl.Wrote() && w.isLeaderHardToFind() && slices.ContainsFunc(w.clients, Client.Wrote)
-	return w.excusesByLoss() || w.exempt(checker.ExemptSlowAnswers, w.config.Slowness.Answers || stillSearches) || w.excusesBySnapshot() ||
+	return w.excusesByLoss() || w.exempt(checker.ExemptSlowAnswers, w.config.Slowness.Answers) || w.excusesBySnapshot() ||
 		w.exempt(checker.ExemptFewPlaces, w.outOfLuck(cl)) || w.excusesByOverload()
 }
 
@@ -92,7 +91,6 @@ func (w *Watcher) excusesLongWait(quorum faults.Side, since sim.Time) bool {
 	half := now.Sub(since) / 2 // of the wait
 	return w.exempt(checker.ExemptOverload, now.Sub(served) <= half && w.shedWithin(half)) ||
 		w.exempt(checker.ExemptLossyForwarding, now.Sub(served) <= raft.StalledTimeouts*w.config.Raft.ElectionTimeout && w.forwardsAreLost(quorum, since)) ||
-		w.exempt(checker.ExemptSlowInFaults, now.Sub(served) <= half && w.isLeaderHardToFind()) ||
 		w.excusesByCatchUp(since) || w.excusesByLoss()
 }
 

@@ -76,17 +76,6 @@ func TestProgressOfSlowClusters(t *testing.T) {
 	}
 }
 
-// Many servers without a vote excuse only a client that has not found the leader. One that has written owes its reads.
-func TestSearchForTheLeaderExcusesNoReads(t *testing.T) {
-	w, _, _ := newWaitingRun()
-	w.config.Abilities.Strict, w.servers = false, slices.Repeat(w.servers, 3)
-	searching, served := &writer{}, &writer{wrote: true}
-	w.clients = []Client{searching, served}
-	if !w.excusesWait(searching) || w.excusesWait(served) {
-		t.Errorf("excused without a write: %v; with one: %v", w.excusesWait(searching), w.excusesWait(served))
-	}
-}
-
 // voterHost is server 1, which votes.
 type voterHost struct{ runningHost }
 

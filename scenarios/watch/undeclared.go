@@ -64,12 +64,6 @@ func (n *Server) steppedLately() bool {
 	return n.steps.count > 0 && n.watcher.run.Now() <= n.steps.at.Add(n.timeouts(1))
 }
 
-// isLeaderHardToFind reports whether most servers that a client may ask are not voters. It can then give up one
-// command after the other before it reaches the leader, whatever the core does.
-func (w *Watcher) isLeaderHardToFind() bool {
-	return !w.config.Abilities.Strict && 2*w.run.Voters().Len() < len(w.servers)
-}
-
 // deafTimeouts is the number of election timeouts for which a leader with check-quorum may hear no majority. It
 // may count the answers of each timeout, and look at the end of the next one.
 const deafTimeouts = 4

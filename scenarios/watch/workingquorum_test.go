@@ -187,33 +187,3 @@ func TestWaitsAllocateNothing(t *testing.T) {
 		t.Errorf("%v allocations per sample", n)
 	}
 }
-
-// If most servers are not voters, one client may look for the leader in vain. The cluster must still serve others.
-func TestWaitsAmongFormerMembers(t *testing.T) {
-	for _, tc := range []struct {
-		formerMembers       int
-		strict, servesOther bool
-		reports             int
-	}{{4, false, true, 0}, {4, false, false, 1}, {3, false, true, 1}, {4, true, true, 1}} {
-		w, run, clients := newWaitingRun()
-		w.config.Abilities.Strict = tc.strict
-		for range tc.formerMembers {
-			id := len(w.servers) + 1
-			w.servers = append(w.servers, &Server{watcher: w, host: runningHost{}, proc: sim.ProcID(id), id: uint64(id)})
-		}
-		for seq := range uint64(3 * answerTimeouts) {
-			if tc.servesOther {
-				w.judges.Executed(1, seq+1, 3, seq+1)
-			}
-			run.pass(w, clients, 1)
-		}
-		if found := w.findings.All(); len(found) != tc.reports {
-			t.Errorf("%+v: %v", tc, found)
-		}
-		searching := &writer{}
-		w.clients = []Client{searching, &writer{wrote: tc.servesOther}}
-		if isExcused := w.excusesWait(searching); isExcused != (tc.reports == 0) {
-			t.Errorf("%+v: after the faults, the wait is excused: %t", tc, isExcused)
-		}
-	}
-}
