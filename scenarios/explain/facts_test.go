@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -68,6 +69,14 @@ func TestAStoryInventsNoReason(t *testing.T) {
 		if !strings.Contains(textsOf(calmRunWith(t, passes)), "\n"+want+"\n") {
 			t.Errorf("no event says only %q", want)
 		}
+	}
+}
+
+func TestARunWithoutFaultsSpeaksOfNone(t *testing.T) {
+	isDeaf := func(*raft.Raft, int64, *raft.Message) bool { return false }
+	got := fmt.Sprint(calmRunWith(t, isDeaf).Findings)
+	if !strings.Contains(got, "after the last phase of the run began") || strings.Contains(got, "all faults") {
+		t.Error(got)
 	}
 }
 

@@ -40,6 +40,22 @@ func TestTheEndOfAllFaultsCutsOneShort(t *testing.T) {
 	}
 }
 
+func TestAFaultNamesAStartAtAnotherTime(t *testing.T) {
+	for _, delay := range []int{0, 400e6} {
+		p := newPlay()
+		p.timer("west")
+		p.add("", kind.Fault, "west crashes, and is back later", "strikes", []string{"west"}, "for", int(100e6))
+		p.add("west", kind.Ended, "crashes")
+		crashedAt := p.Events[len(p.Events)-1].At
+		p.add("west", kind.Started, "starts again")
+		p.Events[len(p.Events)-1].At = crashedAt + sim.Time(100e6+delay)
+		words := (&history{Record: &p.Record}).startsOtherwise(&p.Events[len(p.Events)-3])
+		if strings.Contains(words, "west starts again at") != (delay > 0) {
+			t.Errorf("a start that is %d ns late: %q", delay, words)
+		}
+	}
+}
+
 func TestNamesOfOperationsMeanNothingForAnOwnJudge(t *testing.T) {
 	p := newPlay()
 	p.operation(1, 1, "east", "write", "4711")

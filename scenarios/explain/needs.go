@@ -117,7 +117,7 @@ func (h *history) faults() (all []record.Event) {
 		if text := given[e.Str("line")]; text != "" {
 			e.Text = text
 		}
-		e.Text += h.fileOfSync(&e) + h.endsEarly(&e)
+		e.Text += h.fileOfSync(&e) + cmp.Or(h.endsEarly(&e), h.startsOtherwise(&e))
 		if e.Int("timed") == 0 {
 			e.At = 0
 		} else if e.Int("for") == 0 && len(e.Strs("strikes")) == 1 && (i+1 == len(h.Events) || h.Events[i+1].Cause != e.Number) {
@@ -147,6 +147,31 @@ func (h *history) endsEarly(fault *record.Event) string {
 		isBack := (e.Kind == kind.Started || e.Kind == kind.Resumed) && slices.Contains(struck, e.Proc)
 		if e.At >= h.FaultsEnd && (isBack || isHealed) {
 			return fmt.Sprintf("; the end of all faults, at %v, cuts that short", h.FaultsEnd)
+		}
+	}
+	return ""
+}
+
+// startsOtherwise returns words to append to a fault that ends a server, if the server does not start again when the fault says.
+func (h *history) startsOtherwise(fault *record.Event) string {
+	const tolerance = 10 // the words of a fault round its length
+	length, struck := sim.Time(fault.Int("for")), fault.Strs("strikes")
+	if length == 0 || len(struck) != 1 {
+		return ""
+	}
+	hasEnded := false
+	for i := h.Index(fault.Number) + 1; i < len(h.Events); i++ {
+		switch e := &h.Events[i]; {
+		case !hasEnded && e.At > fault.At:
+			return ""
+		case e.Proc != struck[0]:
+		case e.Kind == kind.Ended:
+			hasEnded = true
+		case e.Kind == kind.Started && hasEnded:
+			if miss := e.At - fault.At - length; max(miss, -miss) > length/tolerance {
+				return fmt.Sprintf("; in this run, %s starts again at %v", e.Proc, e.At)
+			}
+			return ""
 		}
 	}
 	return ""

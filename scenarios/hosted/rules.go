@@ -136,7 +136,7 @@ func (r rules) Deadline(number int) {
 	if after < patience*w.config.Liveness && (w.waiting() == nil || after < w.config.Liveness) {
 		return
 	}
-	text = fmt.Sprintf("%s %v after all faults ended", text, after)
+	text = fmt.Sprintf("%s %v %s", text, after, w.stage.AfterFaults())
 	if w.stoppedByHungDisk() {
 		rule, server, text = "hung-disk-stops-cluster", uint64(w.hung), fmt.Sprintf("the leader n%d waits for its disk, which hangs, and %s", w.hung, text)
 	} else if w.hung != 0 {

@@ -68,7 +68,7 @@ func (r *referee) demandProgress() {
 			w.recordWaits()
 			w.addAgainst(checker.Evidence{}.With(c.id, c.seq),
 				checker.Liveness, "no-progress", 0,
-				fmt.Sprintf("c%d completed no new write within %v after all faults ended", c.id, w.config.Liveness/2))
+				fmt.Sprintf("c%d completed no new write within %v %s", c.id, w.config.Liveness/2, w.stage.AfterFaults()))
 			return
 		}
 	}

@@ -1,6 +1,7 @@
 package stage
 
 import (
+	"slices"
 	"time"
 
 	"raftsim/checker"
@@ -112,6 +113,15 @@ func (r *Run) Host(id sim.ProcID, p sim.Process) {
 	if r.recorder != nil && !r.omits(id, id) {
 		r.recorder.addProcess(id, role)
 	}
+}
+
+// AfterFaults returns the words that follow a time in the last phase of the run. They speak of faults only if it has had one.
+func (r *Run) AfterFaults() string {
+	hasDeparted := func(p sim.Purpose) bool { return r.Fates.Counts(p).Departed > 0 }
+	if slices.ContainsFunc(r.Vocabulary.Purposes(sim.ClassFault), hasDeparted) {
+		return "after all faults ended"
+	}
+	return "after the last phase of the run began"
 }
 
 func (r *Run) omits(a, b sim.ProcID) bool { return r.Omits != nil && r.Omits(a, b) }

@@ -46,7 +46,7 @@ func (w *Watcher) judgeProgress() {
 		if w.formerVotersDecide() {
 			why = "; the voters need the votes of removed servers or learners"
 		}
-		w.addFinding(checker.Liveness, "no-leader", 0, fmt.Sprintf("no leader %v after all faults ended%s", w.config.Liveness/2, why))
+		w.addFinding(checker.Liveness, "no-leader", 0, fmt.Sprintf("no leader %v %s%s", w.config.Liveness/2, w.run.AfterFaults(), why))
 	}
 	w.judgeWrites()
 }
@@ -59,7 +59,7 @@ func (w *Watcher) judgeWrites() {
 		if !cl.Wrote() && !w.excusesWait(cl) && !w.excusesByCatchUp(since) {
 			w.addAgainst(pendingOf(cl),
 				checker.Liveness, "no-progress", 0,
-				fmt.Sprintf("c%d completed no new write within %v after all faults ended", i+1, w.run.Now().Sub(sim.Time(w.config.Window)))+w.formerVoterLeads())
+				fmt.Sprintf("c%d completed no new write within %v %s", i+1, w.run.Now().Sub(sim.Time(w.config.Window)), w.run.AfterFaults())+w.formerVoterLeads())
 			return
 		}
 	}
@@ -160,7 +160,7 @@ func (w *Watcher) judgeFinalReads() {
 		if owed := cl.Owed(); owed > 0 && cl.Wrote() && w.readIsOverdue(cl.LastBegin(), round, full) && !w.excusesWait(cl) {
 			w.addAgainst(pendingOf(cl),
 				checker.Liveness, "no-final-reads", 0,
-				fmt.Sprintf("c%d still waits for %d of its reads %v after all faults ended", i+1, owed, w.config.Liveness)+w.formerVoterLeads())
+				fmt.Sprintf("c%d still waits for %d of its reads %v %s", i+1, owed, w.config.Liveness, w.run.AfterFaults())+w.formerVoterLeads())
 			break
 		}
 	}

@@ -17,6 +17,7 @@ import (
 type Run interface {
 	Now() sim.Time
 	Steps() uint64
+	AfterFaults() string // see stage.Run
 	Blocked(from, to sim.ProcID) bool
 	// ReliableSince returns the time since which a link loses nothing and is on time. It may lie in
 	// the future. CutSince returns the time since which the link is cut, sim.Never if it is not.

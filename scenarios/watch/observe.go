@@ -31,6 +31,9 @@ func (n *Server) recovered(initial *raft.InitialState) {
 	j.Recovered(n.id)
 	n.status = raft.Status{Term: hs.Term, Vote: hs.Vote, ConfIndex: noConfiguration}
 	n.reported = reportedLog{last: initial.Offset + uint64(len(initial.Entries)), unwrittenTerms: n.reported.unwrittenTerms[:0]}
+	if len(initial.Entries) > 0 {
+		n.reported.newestTerm = initial.Entries[len(initial.Entries)-1].Term
+	}
 	if initial.JoinedAfter != n.host.JoinedAfter() {
 		n.watcher.addFinding(checker.Durability, "joined-otherwise", n.id,
 			fmt.Sprintf("n%d starts as a member that joined after entry %d, but it joined after entry %d", n.id, initial.JoinedAfter, n.host.JoinedAfter()))

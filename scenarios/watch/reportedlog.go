@@ -5,6 +5,7 @@ import "raftsim/raft"
 // reportedLog is the part of a server's log that the judges have been told about.
 type reportedLog struct {
 	last, commit, conf uint64
+	newestTerm         uint64 // of the entries that the log has had since the start
 	// While the server led, entries up to unwritten were reported before they were handed out to be
 	// written. unwrittenTerms holds their terms in order.
 	unwritten      uint64
@@ -70,6 +71,7 @@ func (n *Server) reportUnwritten(st *raft.Status) {
 // entryAppended is called when the log has a new entry.
 func (n *Server) entryAppended(e *raft.Entry) {
 	n.reportEntry(e)
+	n.reported.newestTerm = max(n.reported.newestTerm, e.Term)
 	n.watcher.story.entryAppended(n, e)
 	if !n.watcher.config.NoSituations && n.status.Role == raft.StateLeader && e.Term == n.status.Term {
 		n.watcher.proposalAppended(n, e)

@@ -46,7 +46,7 @@ func (w *Watcher) countSituation(n *Server, what Situation) {
 func (w *Watcher) logTruncated(n *Server, from uint64) {
 	w.story.logTruncated(n, from)
 	w.resolveProposals(n, true)
-	if n.status.Role == raft.StateLeader {
+	if n.status.Role == raft.StateLeader || n.reported.newestTerm >= n.status.Term { // it may lose entries of this leader
 		return
 	}
 	for _, leader := range w.servers {

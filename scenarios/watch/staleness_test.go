@@ -13,8 +13,9 @@ type clock struct {
 	now sim.Time
 }
 
-func (c *clock) Now() sim.Time { return c.now }
-func (c *clock) Steps() uint64 { return 1 }
+func (c *clock) Now() sim.Time       { return c.now }
+func (c *clock) AfterFaults() string { return "after all faults ended" }
+func (c *clock) Steps() uint64       { return 1 }
 
 // The age of an answer is counted in entries, and in the time since the first lacking entry was
 // committed.

@@ -16,6 +16,7 @@ type runView struct{ *World }
 
 func (v runView) Now() sim.Time                    { return v.stage.Kernel.Now() }
 func (v runView) Steps() uint64                    { return v.stage.Kernel.Steps() }
+func (v runView) AfterFaults() string              { return v.stage.AfterFaults() }
 func (v runView) Blocked(from, to sim.ProcID) bool { return v.stage.Network.Blocked(from, to) }
 
 // ReliableSince also knows the losses that have not struck. If most appends are lost, for example,

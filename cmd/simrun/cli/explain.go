@@ -125,7 +125,9 @@ func (a *app) explainFile(path string, all bool, follow []string, hang time.Dura
 	}
 	hasManyDelays := e.Violation.Property == checker.Test && len(e.Needs) > explainedFaults+1 // a campaign lists all delays of a short test
 	isAsFound := !run.Searched && !campaign.IsSearched(path)
-	e.Shrunk = e.Shrunk && !run.cutShort && !(isAsFound && hasManyDelays)
+	if run.cutShort || isAsFound && hasManyDelays {
+		e.Shrunk = false
+	}
 	tested := testedInRecord(&run.Summary)
 	if !run.saved {
 		tested = a.tested(run.Scenario)

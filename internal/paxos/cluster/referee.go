@@ -134,7 +134,7 @@ func (r *referee) hasAnswers(due int, late bool) bool {
 			if late {
 				r.recordWaits()
 				w.violate(checker.Liveness, "no-progress", 0, checker.Evidence{}.With(cl.ID(), cl.Pending()),
-					"c%d completed %d of %d new writes within %v after all faults ended", cl.ID(), answers, due, w.stage.Kernel.Now().Sub(r.began))
+					"c%d completed %d of %d new writes within %v %s", cl.ID(), answers, due, w.stage.Kernel.Now().Sub(r.began), w.stage.AfterFaults())
 			}
 			return false
 		}
@@ -188,8 +188,8 @@ func (r *referee) hasExecuted(n *node, due *paxos.Vector, late bool, rule, when 
 			if late {
 				r.failed = true
 				r.recordWaits()
-				r.world.violate(checker.Liveness, rule, n.id(), about(kindCommitted, 0, id), "n%d has not executed %v %s, %v after all faults ended; %s",
-					n.Proc, id, when, r.world.stage.Kernel.Now().Sub(r.began), n.stateOf(id))
+				r.world.violate(checker.Liveness, rule, n.id(), about(kindCommitted, 0, id), "n%d has not executed %v %s, %v %s; %s",
+					n.Proc, id, when, r.world.stage.Kernel.Now().Sub(r.began), r.world.stage.AfterFaults(), n.stateOf(id))
 			}
 			return false
 		}

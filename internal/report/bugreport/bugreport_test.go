@@ -81,6 +81,14 @@ func TestFaultsAreActions(t *testing.T) {
 		"`write` to `/d/c.tmp` at 0.000000 s was not synced: no `fsync` followed. The file was then renamed. `/d/c` has 0 bytes afterwards.")
 }
 
+func TestAnOperationOfTheOperatorIsNotOneRequest(t *testing.T) {
+	files := filesOf(false, func(w *record.Writer) {
+		w.Add(2, kind.Invoked, "", "number", 1, "what", "replace-member")
+		w.Add(2, kind.Request, "", "number", 1, "name", "replace-member", "operator", true)
+	})
+	mustHave(t, files, "As the operator, begin `replace-member`")
+}
+
 func TestALongCaseStaysShort(t *testing.T) {
 	files := filesOf(true, func(w *record.Writer) {
 		name := "grant"

@@ -246,6 +246,9 @@ func (r *report) request(e *record.Event) (group, string) {
 		what += " as " + code(shortened(whole))
 	}
 	text := fmt.Sprintf("Send %s to %s (%s#%d). ", what, cmp.Or(sent.Str("server"), e.Str("asked"), "a server"), e.Proc, e.Int("number"))
+	if sent.Int("operator") != 0 { // one of its operations has several requests
+		text = fmt.Sprintf("As the operator, begin %s (%s#%d). ", what, e.Proc, e.Int("number"))
+	}
 	switch {
 	case done.Kind != "":
 		return groupRequest, text + fmt.Sprintf("Result from %s at %s: %s.", campaign.Markdown(done.Str("server")), seconds(done.At), code(shortened(done.Str("answer"))))

@@ -78,7 +78,8 @@ func (w *world) noteRequest(client sim.ProcID, o requests.Asked) {
 			w.stage.Events.Add(client, kind.Setup, "", "server", o.Server, "request", n.wholeRequest(c, c.Setup[i], o))
 		}
 	}
-	w.stage.Events.Add(client, kind.Request, "", "number", o.Number, "name", o.Name, "server", o.Server, "request", text)
+	w.stage.Events.Add(client, kind.Request, "", "number", o.Number, "name", o.Name, "server", o.Server, "request", text,
+		"operator", n.role.Requests != nil && n.role.Requests.Operator != nil)
 }
 
 func (n *node) wholeRequest(c *clusterfile.RequestClient, r requests.Request, o requests.Asked) string {

@@ -196,7 +196,7 @@ func (ch *replicaCheck) lagOf(server sim.ProcID, replicas []sim.ProcID) string {
 
 // noteBehind keeps the violation back. If the final operations fail too, their rule says more.
 func (ch *replicaCheck) noteBehind(l lag) {
-	text := fmt.Sprintf("has not caught up %v after all faults ended: it %s", ch.now().Sub(ch.finalAt).Round(time.Second), l.text)
+	text := fmt.Sprintf("has not caught up %v after the last phase of the run began: it %s", ch.now().Sub(ch.finalAt).Round(time.Second), l.text)
 	ch.note(l.server, kind.Inspected, text, "mark", 1)
 	v := ch.violation(checker.Liveness, replicaBehind, uint64(l.server), stage.NameOf(l.server)+" "+text+ch.config.Inspection.LagAdvice)
 	v.Parts.Advice = ch.config.Inspection.LagAdvice

@@ -415,7 +415,7 @@ func (s *Shard) explanation(c *liveCase, identity string) string {
 	cutShort := len(c.Search) > 0 && !c.Shrunk
 	e.Shrunk = e.Shrunk && !cutShort
 	var b strings.Builder
-	e.Write(&b, explain.TextOptions{CutShort: cutShort})
+	e.Write(&b, explain.TextOptions{CutShort: cutShort, AsFound: !c.Shrunk})
 	text := b.String()
 	if len(text) > longestExplanation {
 		text = text[:strings.LastIndexByte(text[:longestExplanation], '\n')+1] + "... The command explain has the rest.\n"
