@@ -36,7 +36,8 @@ func wantSnapshots(t *testing.T, e *Explanation, want string) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	text := written(t, e, TextOptions{})
-	if inOrder(t, text, e.Snapshots...); strings.Count(text, "STEP") > maxRowsNewest {
+	inOrder(t, text, e.Snapshots...)
+	if strings.Count(text, "STEP") > maxRowsNewest {
 		t.Error("snapshots flood the story:\n", text)
 	}
 }

@@ -162,7 +162,7 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 		all = append(all, "In most similar runs, a known crash or loss of liveness could hide the finding. Fix that first.")
 	case len(s.Idle) > 0:
 		v, _ := a.cat.Vocabulary(file.Case.Scenario) // it has made a run
-		all = append(all, fmt.Sprintf("The similar runs test too little: %s of the file never took effect in them, such as %q. With a build that has the bug, shrink the file, and replay the small one with this build.", counted(uint64(len(s.Idle)), "fault"), v.Line(s.Idle[0])))
+		all = append(all, idleText(v, s.Idle))
 	case s.Lacked.Has(file.Expect.Signature) && s.Unclear > s.Now.Runs:
 		all = append(all, "In most similar runs, the check of "+file.Expect.Signature+" had nothing to check. Its operations must still succeed, and its keys must stay in cluster.toml.")
 	case s.Lacked != nil && s.Unclear > s.Now.Runs:
@@ -178,6 +178,16 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 		all = append(all, "Similar runs have other random numbers. If the failure needs a rare input, put that input into an ordinary test, in place of this file.")
 	}
 	return all
+}
+
+// idleText says what follows from faults that have taken effect in no similar run.
+func idleText(v *sim.Vocabulary, idle []sim.Disturbance) string {
+	text := fmt.Sprintf("The similar runs test too little: %s of the file never took effect in them, such as %q. ",
+		counted(uint64(len(idle)), "fault"), v.Line(idle[0]))
+	if len(idle) == 1 && v.Spec(idle[0].Key.Purpose()).Name == "hold-goroutine" {
+		return text + "A fix can remove that gap, but the race can also have moved. So search again, and delete this file if the search passes."
+	}
+	return text + "With a build that has the bug, shrink the file, and replay the small one with this build."
 }
 
 func weakerText(s *shrink.Comparison) string {

@@ -116,7 +116,7 @@ func TestBusyServerOutlastsAPhase(t *testing.T) {
 	}
 }
 
-// The bug noop is no race. Holds are in the run, but must not get the blame.
+// The bug noop is not a race. Holds are in the run, but must not get the blame.
 func TestFailureThatNeedsNoHoldIsNoRace(t *testing.T) {
 	enterRoot(t)
 	server := openBug(t, "classic/noop")

@@ -254,7 +254,7 @@ func (p *Process) chmodOpen(c *call, o *open) int64 {
 	case interface{ Chmod(uint32) linux.Errno }:
 		return failure(d.Chmod(uint32(c.Args[1])))
 	}
-	return p.refuse(c, linux.EOPNOTSUPP)
+	return p.refuse(c, linux.EPERM)
 }
 
 // chmod is fchmodat(2) and fchmodat2(2).

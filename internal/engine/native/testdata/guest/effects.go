@@ -53,7 +53,7 @@ func askForMissingEffects() {
 	want(errno, syscall.ENOSYS)
 	udp := must(syscall.Socket(syscall.AF_INET, syscall.SOCK_DGRAM, 0))
 	want(syscall.Sendto(udp, []byte("a"), sendMore, &syscall.SockaddrInet4{Port: 9, Addr: [4]byte{127, 0, 0, 1}}), error(syscall.EOPNOTSUPP))
-	want(syscall.Fchmod(must(syscall.Open("/dev/null", syscall.O_RDONLY, 0)), 0o600), error(syscall.EOPNOTSUPP))
+	want(syscall.Fchmod(must(syscall.Open("/dev/null", syscall.O_RDONLY, 0)), 0o600), error(syscall.EPERM))
 	check(syscall.Setrlimit(syscall.RLIMIT_STACK, &syscall.Rlimit{Cur: 1 << 20, Max: 1 << 20}))
 }
 
