@@ -47,8 +47,9 @@
 //
 // Redirects do not change whose turn it is, so a hint that keeps naming a dead server cannot keep
 // the client from the others. A server that leaves an attempt unanswered loses its turn for four
-// times as long, or until it answers something, unless no other server is left. Follower reads and
-// stale reads have turns of their own, and follow no hints.
+// times as long, or until it answers something, unless no other server is left. If later commands
+// keep finding a server silent, the first one asks it too, because they may wait for it there. Follower
+// reads and stale reads have turns of their own, and follow no hints.
 //
 // With Config.Locate the client asks who leads before it sends operations that need the leader
 // ([Locate]). With Config.Refresh it also learns which servers there are, from hints and from lists

@@ -630,6 +630,47 @@ func TestTurnsPassOverTheSilent(t *testing.T) {
 	}
 }
 
+// sentRequests keeps all attempts until a test answers them.
+type sentRequests struct {
+	inbox
+	open []inbox
+}
+
+func (s *sentRequests) SendRequest(server uint64, r *Request) {
+	s.open = append(s.open, inbox{server: server, last: *r})
+}
+
+// The leader keeps a command until the one before it arrives. With these times, the later command always finds the leader silent
+// while the first one waits for a dead server, which then skips the leader.
+func TestASilentLeaderGetsTheCommandThatItWaitsFor(t *testing.T) {
+	const dead, leader, tick = 4, 3, int64(10 * time.Millisecond)
+	const secondBegins, election = 16 * tick, 199 * tick
+	cfg := testConfig()
+	cfg.Servers, cfg.Window, cfg.Sticky = []uint64{1, 2, leader, dead}, 2, true
+	cfg.AttemptTimeout, cfg.RetryDelay = 310*time.Millisecond, 50*time.Millisecond
+	c, e := mustNew(t, cfg), &sentRequests{}
+	first := c.Begin(0, ReadLog, nil, e)
+	c.HandleReply(0, &Reply{Client: cfg.Client, Seq: e.open[0].last.Seq, Attempt: 1, Status: ReplyOK, Session: 7}, e)
+	for now := int64(0); now < int64(10*time.Second); now += tick {
+		if now == secondBegins {
+			c.Begin(now, ReadLog, nil, e)
+		}
+		due := e.open
+		e.open = nil
+		for _, sent := range due {
+			leads := sent.server == leader && now > election
+			if leads && sent.last.Seq == first {
+				return
+			}
+			if !leads && sent.server != dead {
+				c.HandleReply(now, &Reply{Client: cfg.Client, Seq: sent.last.Seq, Attempt: sent.last.Attempt, Status: ReplyUnavailable}, e)
+			}
+		}
+		c.Tick(now, e)
+	}
+	t.Error("the first command never reaches the leader")
+}
+
 // With GiveUpDropped, a command ends when its only attempt is lost. A command with an earlier
 // attempt continues, because that attempt may be in a log. An opening continues too.
 func TestGiveUpDropped(t *testing.T) {

@@ -30,6 +30,8 @@ type operation struct {
 	redirects int    // redirects followed in a row
 	server    uint64 // the server of the latest attempt, or of the next one
 	place     int    // position in the rotation
+	bypasses  int    // see maxBypasses
+	awaitedAt uint64 // the server to ask after the next failed attempt, or 0
 	asked     [remembered]uint64
 	wake      int64 // end of this phase
 	end       int64 // when the client abandons the operation; MaxInt64: never
@@ -52,7 +54,7 @@ func (c *Client) add(kind Kind, read ReadKind, command []byte) int {
 	op.offset = c.offset
 	op.phase, op.busy, op.redirects = phaseHeld, false, 0
 	op.server, op.asked = c.routes.begin(&c.cfg, read, c.now), [remembered]uint64{}
-	op.place = c.routes.place(read)
+	op.place, op.bypasses, op.awaitedAt = c.routes.place(read), 0, 0
 	op.wake, op.end = math.MaxInt64, math.MaxInt64
 	return n
 }

@@ -102,6 +102,7 @@ func (c *Client) silent(op *operation) {
 	c.counters.Timeouts++
 	c.vain(1)
 	c.refresh = c.now
+	c.guideFirstCommand(op)
 	op.redirects, op.busy = 0, false
 	if place := c.cfg.place(op.server); place >= 0 {
 		c.routes.rest[place] = later(c.now, restAttempts*int64(min(c.cfg.AttemptTimeout, math.MaxInt64/restAttempts)))
@@ -115,6 +116,25 @@ func (c *Client) silent(op *operation) {
 	}
 	c.rotate(op)
 	c.routes.home = op.server
+}
+
+// maxBypasses is the number of timeouts of later commands, at servers that the first one has not asked, after which it follows them.
+const maxBypasses = 3
+
+// guideFirstCommand is called at the timeout of op. Its server may work, and keep op until an earlier command arrives. That
+// command skips the silent server, perhaps for ever. So it asks this server next, if that has happened several times.
+func (c *Client) guideFirstCommand(op *operation) {
+	if op.request.Kind != KindCommand {
+		return
+	}
+	first := &c.ops[slices.IndexFunc(c.ops, func(o operation) bool { return o.request.Kind == KindCommand })]
+	if first == op || slices.Contains(first.asked[:], op.server) {
+		return
+	}
+	first.bypasses++
+	if first.bypasses >= maxBypasses && first.awaitedAt == 0 {
+		first.awaitedAt = op.server
+	}
 }
 
 // redirected follows a hint to another known server, up to the limit of redirects in a row.
@@ -160,6 +180,10 @@ func (c *Client) pause(op *operation) {
 func (c *Client) rotate(op *operation) {
 	op.place = c.routes.after(&c.cfg, op.place, op.server, c.now)
 	op.server = c.cfg.Servers[op.place]
+	if c.cfg.place(op.awaitedAt) >= 0 {
+		op.server = op.awaitedAt
+	}
+	op.awaitedAt = 0
 	if op.request.Read.Local() {
 		c.routes.reader = op.place
 	} else {
