@@ -119,7 +119,7 @@ long_test() {
 }
 
 # parts_manual prints the pages with commands that are about the project, and not for its users.
-parts_manual() { sed -nE 's,^\s*"(evidence|project)/(.+\.md)":.*,\2,p' internal/dev/pagetest/guidelist_test.go; }
+parts_manual() { sed -nE 's,^\s*"(evidence|project|\.\./testdata/mutants)/(.+\.md)":.*,\2,p' internal/dev/pagetest/guidelist_test.go; }
 
 # stage_manual PAGE follows one of those pages.
 stage_manual() { follow_pages -run "^TestCommandsOfTheGuides\$/^$1\$"; }
@@ -293,7 +293,7 @@ parts_fixes() {
 		is_bug && /^case = / { split(FILENAME, folders, "/"); print folders[4] "@" version }' scenarios/hosted/examples/*/bugs.toml | sort -u
 }
 
-# stage_fixes [SERVER@VERSION] shows that the releases with a fix do not have the known bugs of docs/evidence/findings.md.
+# stage_fixes [SERVER@VERSION] shows that the releases with a fix do not have the known bugs of scenarios/hosted/examples/README.md.
 stage_fixes() {
 	has_native "fixes of known bugs" || return 0
 	go run ./internal/dev/knownbugs check --similar "${RAFTSIM_BUGS_SIMILAR:-30}" "$@"

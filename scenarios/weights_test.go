@@ -14,7 +14,7 @@ import (
 func TestWeightsFollowTheScoreboard(t *testing.T) {
 	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
-	page, err := os.ReadFile("../docs/evidence/scoreboard.md")
+	page, err := os.ReadFile("../testdata/mutants/scoreboard.md")
 	if err != nil {
 		t.Fatal(err)
 	}

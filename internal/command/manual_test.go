@@ -31,7 +31,7 @@ var (
 
 func pagesOfTheManual() []string {
 	root := must(filepath.Abs(cmp.Or(pagetest.Released(), "../..")))
-	return append(must(filepath.Glob(root+"/docs/*/*.md")), root+"/README.md")
+	return append(pagetest.Pages(root), root+"/README.md")
 }
 
 // Tables and sentences name flags without a command.

@@ -26,7 +26,7 @@ func (r *rig) restoreFrom(d *disk) {
 	r.running()
 }
 
-// docs/raft/operating.md: a single member that is restored from a copy has forgotten acknowledged
+// operating.md: a single member that is restored from a copy has forgotten acknowledged
 // entries, and the cluster loses a write that was reported to a client as done.
 func TestOneMemberFromACopyLosesWrites(t *testing.T) {
 	c := newCluster(t, 3)
@@ -51,7 +51,7 @@ func TestOneMemberFromACopyLosesWrites(t *testing.T) {
 	}
 }
 
-// docs/raft/operating.md: copies of all members that were made while all were stopped can replace all
+// operating.md: copies of all members that were made while all were stopped can replace all
 // members at once.
 func TestAllMembersFromCopies(t *testing.T) {
 	c := newCluster(t, 3)
@@ -86,7 +86,7 @@ func TestAllMembersFromCopies(t *testing.T) {
 	}
 }
 
-// docs/raft/operating.md: one change replaces a dead member by a new one.
+// operating.md: one change replaces a dead member by a new one.
 func TestReplaceADeadMember(t *testing.T) {
 	c := newCluster(t, 3)
 	leader := c.elect(1)

@@ -40,7 +40,7 @@ func TestRecoverClusterRefusesFoldersInUse(t *testing.T) {
 	}
 }
 
-// docs/raft/operating.md: the last snapshot file of a running server is a backup.
+// operating.md: the last snapshot file of a running server is a backup.
 func TestCopiedSnapshotIsABackup(t *testing.T) {
 	dir := t.TempDir()
 	home, backup := filepath.Join(dir, "1"), filepath.Join(dir, "backup")

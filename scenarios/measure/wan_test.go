@@ -17,7 +17,7 @@ import (
 	"raftsim/sim"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the table and the plot of docs/raft/wan.md anew")
+var rewrite = flag.Bool("rewrite", false, "write the table and the plot of wan.md anew")
 
 var paperOnce = sync.OnceValues(func() (*Table, error) { return Make(WAN, 1) })
 
@@ -66,7 +66,7 @@ func TestLongestWait(t *testing.T) {
 // The page links to the text of the table, and shows the plot.
 func TestPageIsCurrent(t *testing.T) {
 	t.Parallel()
-	const table, plot = "testdata/wan.txt", "../../docs/raft/wan.svg"
+	const table, plot = "testdata/wan.txt", "wan.svg"
 	m := paperTable(t)
 	var text bytes.Buffer
 	if err := m.WriteText(&text); err != nil {

@@ -49,7 +49,7 @@ const tableHead = `# Planted bugs
 
 Each patch in this folder plants one bug. A hunt catches it if a run of its scenario breaks a property or rule of its
 row, or if its Go test fails. [The manual](../../docs/evidence/planted-bugs.md) explains the method, and [the
-scoreboard](../../docs/evidence/scoreboard.md) says which rule finds each bug, and how fast.
+scoreboard](scoreboard.md) says which rule finds each bug, and how fast.
 
 Do not edit this page. This command makes it from the headers of the patches:
 

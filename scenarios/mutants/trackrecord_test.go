@@ -22,7 +22,7 @@ import (
 	"raftsim/scenarios/simtest"
 )
 
-// The track record has the bugs that this project has fixed. Each has a row in docs/evidence/planted-bugs.md,
+// The track record has the bugs that this project has fixed. Each has a row in testdata/seeds/README.md,
 // and two files in testdata/seeds: NAME.patch puts the bug back, and NAME.seed shows it.
 //
 // To add a bug, save the reverse of its fix as NAME.patch, with a line "violates: RULE" before the diff. This finds its seed file:
@@ -85,9 +85,8 @@ func TestTrackRecordIsComplete(t *testing.T) {
 	if d := cmp.Diff(seeds, namesOf(t, ".patch")); d != "" {
 		t.Fatalf("each seed file needs a patch with its bug (-seed files +patches):\n%s", d)
 	}
-	page := readText(t, pageFile)
-	_, table, _ := strings.Cut(page, "\n## Track record\n")
-	_, table, _ = strings.Cut(table, "|---|\n")
+	page := readText(t, seedsFolder+"/README.md")
+	_, table, _ := strings.Cut(page, "|---|\n")
 	table, _, _ = strings.Cut(table, "\n\n")
 	var rows []string
 	for line := range strings.SplitSeq(table, "\n") {

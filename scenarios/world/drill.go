@@ -16,7 +16,7 @@ import (
 	"raftsim/sim"
 )
 
-// In a drill, an operator follows docs/raft/operating.md, "A majority is lost", with copies of some disks.
+// In a drill, an operator follows raft/server/operating.md, "A majority is lost", with copies of some disks.
 // The copies have what a power loss would leave. The old cluster and its clients go on.
 //
 // The new cluster may lack writes that were acknowledged. But it must have the newest of the copied

@@ -81,11 +81,13 @@ workers, unless --time is given.
     [[known]]
     finding = "LIN/not-linearizable: put answered too much"
     reason = "put counts a retry twice"
+    version = 4             # as the campaign prints it
     expires = 2027-03-31    # optional: its last day (UTC)
 
 Prefer finding. An entry with rule = "LIVE/no-leader" in its place also hides
 each future bug that breaks this rule, and so does --ignore. For the keys
-exact, scenario, detail and with, see docs/failures/known-violations.md.
+symptoms, callers, rate, scenario, detail and with, see
+docs/failures/known-violations.md.
 
 Exit codes: 0 pass, 1 violation, 2 a wrong flag or file or a program that does
 not build, 3 inconclusive, 4 not deterministic, 70 the harness failed or a run

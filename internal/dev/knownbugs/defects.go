@@ -151,7 +151,7 @@ func yesOrNo(yes bool) string {
 
 // writeCounts writes a row for each system, the one with the most known bugs first. It counts only what a search has found.
 func (o *options) writeCounts(page *bytes.Buffer, pageFile string, all results) {
-	page.WriteString("| server | defects found by search | also without simulator | also in the latest campaigns | known bugs found (not blind) |\n|---|---|---|---|---|\n")
+	page.WriteString("| server | defects found by search | also without simulator | seen again in the latest search | known bugs found again (not blind) |\n|---|---|---|---|---|\n")
 	for _, s := range o.byBugs() {
 		var found, outside, latest int
 		byVerdict, runs := make(map[string]int), all.survey(s).Failing

@@ -1,5 +1,5 @@
 // Command knownbugs keeps the evidence of the examples true. It replays their stored cases, measures which known bugs general
-// campaigns find, compares two searches, and writes the tables of docs/evidence/findings.md, of the README and of each example.
+// campaigns find, compares two searches, and writes the tables of scenarios/hosted/examples/README.md, of the README and of each example.
 // Run it in the root of the repository. Without arguments, it lists its flags.
 //
 //	go run ./internal/dev/knownbugs replay               # each stored case must show its finding

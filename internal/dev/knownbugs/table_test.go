@@ -83,7 +83,7 @@ func pageHas(t *testing.T, name string, parts ...string) {
 // The lists of the examples are valid and name all their files, and the pages have their tables.
 func TestPagesAreCurrent(t *testing.T) {
 	t.Chdir("../../..")
-	o := options{examples: "scenarios/hosted/examples", page: "docs/evidence/findings.md", readme: "README.md"}
+	o := options{examples: "scenarios/hosted/examples", page: "scenarios/hosted/examples/README.md", readme: "README.md"}
 	o.systems = must(readSystems(o.examples))
 	for name, text := range must(o.currentPages()) {
 		if string(text) != strings.ReplaceAll(string(must(os.ReadFile(name))), "\r\n", "\n") {

@@ -26,6 +26,23 @@ type Options struct {
 // .ci/released.sh sets it.
 func Released() string { return os.Getenv("RAFTSIM_RELEASED") }
 
+// manual has the pages of the manual: those in docs, and those that stand beside the code that they describe.
+var manual = []string{
+	"docs/*/*.md", "checker/recorded/README.md", "cmd/simrun/cli/README.md", "faults/README.md",
+	"internal/*/README.md", "internal/*/*/README.md", "raft/server/*.md", "scenarios/README.md", "scenarios/export/README.md",
+	"scenarios/view/README.md", "scenarios/hosted/webassembly.md",
+	"scenarios/hosted/examples/README.md", "scenarios/hosted/simclient/*.md", "scenarios/measure/wan.md", "testdata/mutants/scoreboard.md",
+}
+
+// Pages returns the files of the manual in a repository.
+func Pages(root string) (files []string) {
+	for _, pattern := range manual {
+		matches, _ := filepath.Glob(filepath.Join(root, pattern)) // the patterns are valid
+		files = append(files, matches...)
+	}
+	return files
+}
+
 // Check runs the commands that a page has for one folder, each in a shell and in a subtest "line-N".
 // Both paths begin at the root of the repository. Write them as literals: [Complete] looks for the call.
 func Check(t *testing.T, name, folder string, opts Options) {

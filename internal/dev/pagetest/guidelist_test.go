@@ -25,23 +25,24 @@ const (
 	oneBug = "find testdata/mutants -name '*.patch' ! -name E25.patch -delete\n"
 )
 
+// guides has the pages by their paths from the folder docs.
 var guides = map[string]guide{
-	"reference/any-go-program.md": {
+	"../scenarios/hosted/webassembly.md": {
 		replace: []string{"simrun-out/FILE-small.seed", "$(ls simrun-out/*.seed | head -n 1)"},
 		exits:   map[string]int{"--seeds 1-20": 1},
 	},
 	"reference/command.md": {isShort: true, replace: []string{"1-2000", "1-2", "--stop-at", "--seeds 1 --stop-at"}},
 	"ci/continuous-integration.md": {
-		leftOut: map[string]string{"simrun.sh watch": "it needs a running night and S3, which .ci/nightly slurm has"},
 		prepare: repository + commit,
-		replace: []string{"random --time 30m", "621805937287- --time 2s", "$(git rev-parse HEAD)", "156f758806dd20ffb713ed887a6d4a82e0839415"},
+		replace: []string{"random --time 30m", "621805937287- --time 2s"},
 		before: map[string]string{
 			"simrun merge": "simrun campaign --store shard-2 --night 42 --shard 2/2 --seeds 621805937287- --time 2s",
-			"go test":      "cd docs/counter",
 			"$night":       "night=2027-03-31",
 		},
 	},
-	"servers/python-client.md": {},
+	"../internal/command/cifiles/README.md": {leftOut: map[string]string{"simrun.sh watch": "it needs a running night and S3, which .ci/nightly slurm has"}},
+	"raft/seeds.md":                         {folder: "docs/counter", replace: []string{"$(git rev-parse HEAD)", "156f758806dd20ffb713ed887a6d4a82e0839415"}},
+	"servers/python-client.md":              {},
 	"failures/edits.md": {
 		prepare: fixedBug,
 		replace: []string{"FILE", lostFile},
@@ -61,7 +62,7 @@ var guides = map[string]guide{
 	"failures/known-violations.md": {prepare: starter + lostWrite, exits: map[string]int{"campaign": 1}},
 	"failures/missing-syncs.md":    {prepare: starter + "sed -i '/folder.Sync()/d' demo/sim/server/main.go", exits: map[string]int{"campaign": 1}},
 	"project/mutants.md":           {prepare: oneBug, replace: []string{"--sample 100", "--sample 2 --runs 50 --time 2s", "--compare", "--patch testdata/mutants/E25.patch --compare"}},
-	"raft/paxos.md":                {replace: []string{"1-1000", "1-20"}},
+	"../internal/paxos/README.md":  {replace: []string{"1-1000", "1-20"}},
 	"failures/regression-tests.md": {prepare: starter + lostWrite + mend},
 	"ci/bundles.md":                {prepare: starter, folder: "demo"},
 	"ci/release-gate.md":           {needs: "jq", prepare: starter, folder: "demo", replace: []string{"2000", "200", "2300", "2010"}},
@@ -85,19 +86,17 @@ var guides = map[string]guide{
 		folder:  "demo",
 		before:  map[string]string{"init cluster": "mv cluster.toml finished.toml", "run calm": "mv finished.toml cluster.toml"},
 	},
-	"raft/wan.md":                    {replace: []string{"sdpaxos", "sdpaxos --seeds 1-20"}},
+	"../scenarios/measure/wan.md":    {replace: []string{"sdpaxos", "sdpaxos --seeds 1-20"}},
 	"raft/your-own-state-machine.md": {folder: "docs/counter", replace: []string{"10m", "10x"}},
 
 	"evidence/figures.md": {
 		replace: []string{"bench classic members reported library", "bench index", "bench classic --seeds", "bench index --seeds", "bench hkv ekv", "bench ekv/sendfirst", "NAME", "Idle", "-count 3", "", "--rounds 5", "--rounds 1"},
-		before:  map[string]string{"./... -count 5": "cd testdata/racy"},
-		exits:   map[string]int{"./... -count 5": 1},
 		leftOut: map[string]string{".ci/arm64": ".ci/nightly arm64 runs that script"},
 	},
 	"evidence/findings.md": {
 		replace: []string{"knownbugs replay", "knownbugs replay hashicorp", "--time 20m", "--seeds 2 --shrink 0"},
 		exits:   map[string]int{"campaign": 1},
 	},
-	"evidence/planted-bugs.md": {replace: []string{"--sample 300", "--sample 2", "--runs 1000", "--runs 50"}},
-	"evidence/scoreboard.md":   {prepare: oneBug},
+	"evidence/planted-bugs.md":          {replace: []string{"--sample 300", "--sample 2", "--runs 1000", "--runs 50"}},
+	"../testdata/mutants/scoreboard.md": {prepare: oneBug},
 }

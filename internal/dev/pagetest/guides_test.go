@@ -34,15 +34,18 @@ var bareCommand = regexp.MustCompile(`(?m)^    ((\w+=\S+ )*((worker/)?simrun(-ho
 // guideCommands returns the commands without "$ " of each page of the manual that has some, in blocks.
 func guideCommands(t *testing.T) map[string][][]command {
 	t.Helper()
-	docs := filepath.ToSlash(cmp.Or(Released(), "../../..")) + "/docs/"
-	pages, _ := filepath.Glob(docs + "*/*.md") // the pattern is valid
+	root := cmp.Or(Released(), "../../..")
 	all := map[string][][]command{}
-	for _, file := range pages {
+	for _, file := range Pages(root) {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		name := strings.TrimPrefix(filepath.ToSlash(file), docs)
+		name, err := filepath.Rel(filepath.Join(root, "docs"), file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		name = filepath.ToSlash(name)
 		for block := range strings.SplitSeq(strings.ReplaceAll(string(text), "\r", ""), "\n\n") {
 			if !strings.Contains(block, "    $ ") && bareCommand.MatchString(block) {
 				// With the second space, parse leaves cd to the shell.

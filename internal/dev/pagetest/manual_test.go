@@ -13,7 +13,6 @@ import (
 
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/engine/native"
-	"raftsim/internal/servers/cluster"
 )
 
 // These pages are followed from top to bottom, as a reader does, in a copy of the repository.
@@ -57,7 +56,7 @@ func TestCommandsOfTheFrontPages(t *testing.T) {
 				if err := r.follow(c); err != nil {
 					t.Fatalf("%s:%d: %s\n%v", name, c.line, c.text, err)
 				}
-				if name == "README.md" && strings.Contains(c.text, " replay ") {
+				if strings.Contains(c.text, " replay simrun-out/harm-") {
 					r.checkPorcupineRejects(t, c)
 				}
 			}
@@ -71,7 +70,7 @@ func (r *reader) checkPorcupineRejects(t *testing.T, replay command) {
 	text, _, _ := strings.Cut(replay.text, "#")
 	_, output := r.bash(text + " --format json")
 	if !regexp.MustCompile(`"porcupine_no": 1,\s+"porcupine_steps": [1-9]\d*,\s+"porcupine_unknown": 0,\s+"porcupine_yes": 0,`).MatchString(output) {
-		t.Errorf("the README says that Porcupine rejects this history:\n%s", output)
+		t.Errorf("the page says that Porcupine rejects this history:\n%s", output)
 	}
 }
 
@@ -145,25 +144,17 @@ func (s sources) ReadDir(name string) ([]fs.DirEntry, error) {
 	}), err
 }
 
-// The README has a whole cluster.toml, and two pages have the files that their commands run.
+// Two pages have the files that their commands run.
 func TestListingsOfTheFrontPages(t *testing.T) {
-	root, readme := load(t, "README.md")
-	file := filepath.Join(t.TempDir(), "cluster.toml")
-	if err := os.WriteFile(file, []byte(readme.listings["toml"][0]), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := cluster.LoadFile(file); err != nil {
-		t.Error(err)
-	}
 	for _, shown := range []struct{ page, language, file string }{
 		{page: "docs/servers/real-servers.md", language: "toml", file: "scenarios/hosted/examples/hashicorp/http.toml"},
 		{page: "docs/servers/write-faults.md", language: "txtar", file: "docs/servers/incident.seed"},
 	} {
+		root, p := load(t, shown.page)
 		text, err := os.ReadFile(filepath.Join(root, shown.file))
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, p := load(t, shown.page)
 		if listing := p.listings[shown.language][0]; strings.TrimSpace(listing) != strings.TrimSpace(string(text)) {
 			t.Errorf("%s does not have the text of %s, but:\n%s", shown.page, shown.file, listing)
 		}

@@ -23,6 +23,11 @@ func TestListingOfTheContract(t *testing.T) {
 	compareListings(t, "docs/raft/your-own-state-machine.md", 2, "docs/counter/contract_test.go")
 }
 
+func TestListingsOfTheSeeds(t *testing.T) {
+	compareListings(t, "README.md", 2, "docs/counter/scenario.go", "docs/counter/seeds_test.go")
+	compareListings(t, "docs/raft/seeds.md", 2, "docs/counter/seeds_test.go", "testdata/library/seeds_test.go")
+}
+
 func TestListingOfTheLibrary(t *testing.T) {
 	compareListings(t, "docs/"+libraryPage, 1, "testdata/library/main.go")
 }
@@ -39,11 +44,14 @@ func compareListings(t *testing.T, name string, count int, files ...string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if listing := p.listings["go"][i]; !strings.Contains(string(source), listing) {
+		if listing := p.listings["go"][i]; !strings.Contains(withoutTabs(string(source)), withoutTabs(listing)) {
 			t.Errorf("%s does not have this listing of the page:\n%s", file, listing)
 		}
 	}
 }
+
+// withoutTabs lets a page show the middle of a function without its indentation.
+func withoutTabs(code string) string { return strings.ReplaceAll(code, "\t", "") }
 
 // Users copy from pages and from the files beside them. An older version would give them an older simulator.
 func TestFilesToCopyHaveTheNewestBehaviour(t *testing.T) {

@@ -60,9 +60,8 @@ var (
 func TestReleasedNamesAreStillDeclared(t *testing.T) {
 	skipWithoutRelease(t)
 	before, today := declaredNames(t, Released()), declaredNames(t, "../../..")
-	pages, _ := filepath.Glob(Released() + "/docs/*/*.md") // the pattern is valid
 	shown := 0
-	for _, page := range pages {
+	for _, page := range Pages(Released()) {
 		for _, dotted := range dottedName.FindAllString(readText(t, page), -1) {
 			parts := strings.Split(dotted, ".")
 			for i := range parts[1:] {

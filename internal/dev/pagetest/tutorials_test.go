@@ -26,7 +26,7 @@ func TestCommandsOfTheTutorials(t *testing.T) {
 	clone := newReader(t, "../../..")
 	for _, name := range []string{
 		"raft/your-own-state-machine.md", "raft/your-own-raft.md", "raft/connect-a-core.md", "reference/recorded-histories.md",
-		"failures/from-failure-to-reason.md", "raft/scenarios.md", "raft/checkers.md", "reference/seed-files.md", libraryPage,
+		"failures/from-failure-to-reason.md", "raft/scenarios.md", "raft/checkers.md", "reference/seed-files.md", "raft/seeds.md", libraryPage,
 	} {
 		t.Run(filepath.Base(name), func(t *testing.T) {
 			page, err := os.ReadFile(filepath.Join(clone.root, "docs", name))

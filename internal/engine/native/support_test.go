@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the list of calls in docs/reference/simulated-linux.md anew")
+var rewrite = flag.Bool("rewrite", false, "write the list of calls in ../linux/README.md anew")
 
 // The list has each call of the table once, except one that no guest can use.
 func TestListOfCallsIsWhole(t *testing.T) {
@@ -32,7 +32,7 @@ func TestListOfCallsIsWhole(t *testing.T) {
 }
 
 func TestManualHasTheCalls(t *testing.T) {
-	const page, head = "../../../docs/reference/simulated-linux.md", "These do less than on Linux: "
+	const page, head = "../linux/README.md", "These do less than on Linux: "
 	bySupport := make(map[Support][]string)
 	for _, row := range Calls() {
 		bySupport[row.Support] = append(bySupport[row.Support], row.Names...)

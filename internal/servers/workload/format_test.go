@@ -64,7 +64,7 @@ func TestClientNamesTheResponder(t *testing.T) {
 }
 
 func TestPublishedMessagesAreRight(t *testing.T) {
-	for _, name := range []string{"docs/reference/client-messages.md", "scenarios/hosted/simclient/testdata/conformance.txt"} {
+	for _, name := range []string{"scenarios/hosted/simclient/messages.md", "scenarios/hosted/simclient/testdata/conformance.txt"} {
 		text, err := os.ReadFile("../../../" + name)
 		if err != nil {
 			t.Fatal(err)

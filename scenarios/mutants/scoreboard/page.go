@@ -28,7 +28,7 @@ func (b *Board) Write(out io.Writer, command string) error {
 	}
 	fmt.Fprintf(w, `# Scoreboard
 
-This page says how fast the checkers find the [planted bugs](planted-bugs.md) that a run can show. These bugs are a
+This page says how fast the checkers find the [planted bugs](README.md) that a run can show. These bugs are a
 regression suite, so the number of caught ones is not a rate of detection. This command measured and wrote the page:
 
     %s
@@ -49,7 +49,7 @@ Longer hunts may catch the others.
 - **Found by** is the rule that ended most hunts.
 - **Runs** and **seconds** belong to the median hunt. The seconds are CPU time, without builds.
 - **Checkers of clients alone** see only requests, responses and their times. One more hunt uses only these checkers. It makes
-  runs of the bug's scenario and of [harm](../raft/scenarios.md) in turn.
+  runs of the bug's scenario and of the scenario harm, whose short runs have faults that follow each other, in turn.
 `, command, seeds, b.Time, t.Caught, t.Bugs, b.limit(t.Median), b.limit(t.Ninety), t.Noticeable, t.HuntedAlone, t.Alone)
 	b.writeTable(w, "yes", "Bugs that clients can notice")
 	b.writeTable(w, "no", "Bugs that clients cannot notice")

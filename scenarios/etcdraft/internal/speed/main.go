@@ -1,4 +1,4 @@
-// Speed measures the table of the section "Speed" in docs/evidence/figures.md, and prints it as Markdown.
+// Speed measures the table of README.md, and prints it as Markdown.
 //
 //	cd scenarios/etcdraft && go run ./internal/speed
 //

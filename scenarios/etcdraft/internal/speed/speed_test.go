@@ -39,19 +39,19 @@ func TestWrongCommandLines(t *testing.T) {
 	}
 }
 
-// The command finds all its benchmarks and values, and the manual has its rows.
+// The command finds all its benchmarks and values, and README.md has its rows.
 func TestTable(t *testing.T) {
 	var out, messages strings.Builder
 	if code := run([]string{"--rounds=1", "--work=1"}, &out, &messages); code != 0 {
 		t.Fatalf("exit code %d: %s", code, &messages)
 	}
-	page, err := os.ReadFile("../../../../docs/evidence/figures.md")
+	page, err := os.ReadFile("README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for row := range strings.Lines(out.String()) {
 		if work := strings.Split(row, "|")[1]; !strings.Contains(string(page), "|"+work+"|") {
-			t.Errorf("docs/evidence/figures.md has no row %q", work)
+			t.Errorf("README.md has no row %q", work)
 		}
 		if strings.Contains(row, "NaN") {
 			t.Errorf("a value is missing: %s", row)
