@@ -308,7 +308,7 @@ func (p *Process) write(c *call, o *open) int64 {
 	// Only the runtime writes to descriptor 2 without a caller. A program may have led that descriptor into a file,
 	// and its panic must still show.
 	if _, shown := o.Description.(console); !shown && c.Caller == 0 && c.int(0) == 2 {
-		_, _ = console{p.config.Output}.Write(c.in[0])
+		_, _ = console{output: p.config.Output}.Write(c.in[0])
 	}
 	if c.Predicted == 0 && p.writesAll(o, c.in[0]) {
 		return p.signalBrokenPipe(o, p.writeAll(c, o, c.in[0]))

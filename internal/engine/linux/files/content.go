@@ -72,7 +72,7 @@ func (f *File) WriteAt(p []byte, off int64) (int, linux.Errno) {
 	f.inode.writeBack()
 	count, errno := f.fs.write(Write, f.inode, p[:min(int64(len(p)), maxSize-off)], off)
 	f.wrote = disk.Span{From: off, To: off + int64(count)}
-	return count, f.inode.notifyOfWrite(f.slot, errno)
+	return count, f.notifyOfWrite(errno)
 }
 
 // SureWrites returns how many writes to files with PlainWrites will take all their bytes, unless a fault ends the
@@ -138,7 +138,11 @@ func (fs *FS) truncate(n *inode, s slot, size int64) linux.Errno {
 	} else if !fs.survives(OpResize) {
 		return linux.EIO
 	}
-	return n.notifyOfWrite(s, fs.resize(n, size))
+	errno := fs.resize(n, size)
+	if errno == 0 {
+		n.notifyAt(s, inModify)
+	}
+	return errno
 }
 
 func (fs *FS) resize(n *inode, size int64) linux.Errno {
@@ -165,7 +169,7 @@ const (
 
 // Allocate is fallocate(2). Modes that move bytes give EOPNOTSUPP.
 func (f *File) Allocate(mode int, off, length int64) linux.Errno {
-	return f.inode.notifyOfWrite(f.slot, f.allocate(mode, off, length))
+	return f.notifyOfWrite(f.allocate(mode, off, length))
 }
 
 func (f *File) allocate(mode int, off, length int64) linux.Errno {

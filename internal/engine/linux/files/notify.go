@@ -181,31 +181,31 @@ func (n *inode) flagged(event uint32) uint32 {
 }
 
 // notifyAt tells the watches of an inode, and those of the directory in which a process has found it.
-func (n *inode) notifyAt(s slot, event uint32) {
-	if len(n.watches)+len(s.dir.watches) == 0 {
-		return
-	}
-	var deaf uint32
+func (n *inode) notifyAt(s slot, event uint32) { n.notifyAtExcept(0, s, event) }
+
+func (n *inode) notifyAtExcept(deaf uint32, s slot, event uint32) {
 	if n != s.dir {
-		if event != inAttrib && s.dir.names.find(s.name) != n {
-			deaf = inOnlyLinked
-		}
 		s.dir.notifyExcept(deaf, notice{mask: n.flagged(event), name: s.name})
 	}
 	n.notifyExcept(deaf, notice{mask: n.flagged(event)})
 }
 
-// notifyOfUse tells the watches that a process opens, reads or closes a description.
+// notifyOfUse tells the watches that a process opens, reads, writes or closes a description.
 func (f *File) notifyOfUse(event uint32) {
-	if f.isHeard {
-		f.inode.notifyAt(f.slot, event)
+	if !f.isHeard || len(f.inode.watches)+len(f.slot.dir.watches) == 0 {
+		return
 	}
+	var deaf uint32
+	if f.inode != f.slot.dir && f.slot.dir.names.find(f.slot.name) != f.inode {
+		deaf = inOnlyLinked
+	}
+	f.inode.notifyAtExcept(deaf, f.slot, event)
 }
 
-// notifyOfWrite tells the watches of a call that changes bytes or a size, unless it has failed. It returns errno.
-func (n *inode) notifyOfWrite(s slot, errno linux.Errno) linux.Errno {
+// notifyOfWrite tells the watches of a call that changes bytes, unless it has failed. It returns errno.
+func (f *File) notifyOfWrite(errno linux.Errno) linux.Errno {
 	if errno == 0 {
-		n.notifyAt(s, inModify)
+		f.notifyOfUse(inModify)
 	}
 	return errno
 }

@@ -26,6 +26,7 @@
 // These things differ from Linux:
 //
 //   - There is no congestion control and no Nagle's algorithm. Receive buffers do not grow. The buffers of TCP count only data.
+//   - With SO_LINGER only close waits, and dup2 and close_range do not. The connection ends in the same way.
 //   - With SO_REUSEPORT, the oldest socket gets all connections or datagrams.
 //   - Two sockets that dial each other are both refused.
 //   - Some options only keep their value. Linux, too, skips TCP_DEFER_ACCEPT with SYN cookies, and TCP_FASTOPEN without a

@@ -62,7 +62,7 @@ func useChmod() {
 	check(syscall.Pipe(pipe[:]))
 	socket := must(syscall.Socket(syscall.AF_UNIX, syscall.SOCK_STREAM, 0))
 	showModes := func() {
-		for _, fd := range []int{pipe[0], pipe[1], socket} {
+		for _, fd := range []int{pipe[0], pipe[1], socket, syscall.Stdout} {
 			var s syscall.Stat_t
 			fmt.Println(syscall.Fstat(fd, &s), s.Mode)
 		}
@@ -70,6 +70,7 @@ func useChmod() {
 	showModes()
 	check(syscall.Fchmod(pipe[1], 0o640))
 	check(syscall.Fchmod(socket, 0o600))
+	check(os.Stdout.Chmod(0o644))
 	showModes()
 	check(syscall.Bind(socket, &syscall.SockaddrUnix{Name: "private"}))
 	fmt.Println(must(os.Stat("private")).Mode())

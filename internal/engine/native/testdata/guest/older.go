@@ -56,6 +56,7 @@ func notify() {
 		removed := must(os.OpenFile("b", os.O_RDWR, 0))
 		check(os.Remove("b"))
 		must(removed.WriteString("unheard"))
+		check(removed.Truncate(1))
 		check(removed.Close())
 		must(syscall.InotifyRmWatch(fd, uint32(watch)))
 	})
