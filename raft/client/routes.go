@@ -180,7 +180,7 @@ func (c *Client) pause(op *operation) {
 func (c *Client) rotate(op *operation) {
 	op.place = c.routes.after(&c.cfg, op.place, op.server, c.now)
 	op.server = c.cfg.Servers[op.place]
-	if c.cfg.place(op.awaitedAt) >= 0 {
+	if c.cfg.place(op.awaitedAt) >= 0 && !slices.Contains(op.asked[:], op.awaitedAt) {
 		op.server = op.awaitedAt
 	}
 	op.awaitedAt = 0
