@@ -80,6 +80,14 @@ func TestMistakesOfAnAdapter(t *testing.T) {
 		{name: "the log is not restored", adapter: careless{start: func(s *server.Start) { s.Entries, s.Commit = nil, s.SnapshotIndex }},
 			want: "Flush: Start had Entries up to"},
 		{name: "the vote is not restored", adapter: careless{start: func(s *server.Start) { s.Vote = 0 }}, want: "Flush: Start had Term"},
+		{name: "State lacks the vote", adapter: careless{state: func(_ *rawNode, s *server.State) { s.Vote = 0 }}, want: "Flush: State.Vote is 0"},
+		{name: "a request for a vote has index and term swapped", adapter: careless{step: func(m *raft.Message) {
+			if m.Type == raft.MsgVote || m.Type == raft.MsgPreVote {
+				m.Index, m.LogTerm = m.LogTerm, m.Index
+			}
+		}}, want: "Step: this server is elected although it lacks committed entries"},
+		{name: "the whole log counts as committed", adapter: careless{start: func(s *server.Start) { s.Commit = s.SnapshotIndex + uint64(len(s.Entries)) }},
+			want: "after a restart, but no other server has entry"},
 		{name: "the moment of a change is not declared", declare: func(can *server.Abilities) { can.AppliedConfigurations = false },
 			want: "set Abilities.AppliedConfigurations"},
 		{name: "early changes are not declared", declare: func(can *server.Abilities) { can.EarlyChanges = false }, want: "set Abilities.EarlyChanges"},
@@ -180,6 +188,15 @@ func TestMistakesOfACore(t *testing.T) {
 				rd.Snapshot.ConfState = raft.ConfState{}
 			}
 		}}, "Ready: Snapshot has Term 1 and the voters [] in ConfState"},
+		{"an append has the current term as its LogTerm", byHand{ready: func(rd *raft.Ready) {
+			for _, messages := range [][]raft.Message{rd.Messages, rd.Dependent} {
+				for i, m := range messages {
+					if m.Type == raft.MsgApp && m.Index > 0 {
+						messages[i].LogTerm = m.Term
+					}
+				}
+			}
+		}}, "an append has LogTerm"},
 		{"the data of a snapshot are not kept", byHand{ready: func(rd *raft.Ready) { rd.Chunks = nil }}, "but Chunks had"},
 	} {
 		newCore := func(cfg raft.Config, now int64, in raft.InitialState) (_ server.Core, err error) {

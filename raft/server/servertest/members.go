@@ -8,7 +8,7 @@ import (
 )
 
 // checkMembership removes a follower, restarts the others, adds a server, and shrinks the cluster to one voter, which
-// then adds another. The leader removes itself at the end.
+// then adds another. The leader removes itself, and the last server joins a leader that it does not know.
 func (c *cluster) checkMembership() bool {
 	c.catchesUp = true
 	return c.start(1, 2, 3) && c.elect() && c.write(5) &&
@@ -17,7 +17,8 @@ func (c *cluster) checkMembership() bool {
 		c.change(raft.ConfChangeAddVoter, 4) && c.write(2) && c.members[3].restart() && c.write(2) &&
 		c.removeFollower() && c.removeFollower() && c.write(2) &&
 		c.change(raft.ConfChangeAddVoter, 5) && c.write(2) &&
-		c.change(raft.ConfChangeRemove, c.leader().id) && c.write(2)
+		c.change(raft.ConfChangeRemove, c.leader().id) && c.write(2) &&
+		c.change(raft.ConfChangeAddVoter, 6) && c.write(2)
 }
 
 func (c *cluster) removeFollower() bool {

@@ -10,7 +10,9 @@ import (
 // handle checks a Ready and carries it out.
 func (m *member) handle(rd *raft.Ready) bool {
 	messages := slices.Concat(rd.Messages, rd.Dependent)
-	if !m.receive(rd) || !m.checkWrite(rd) || !m.checkStatus() || !m.checkRequests(messages) || !m.checkCommit(messages) {
+	isStored := m.receive(rd) && m.checkWrite(rd) && m.checkStatus()
+	isRight := isStored && m.checkRequests(messages) && m.checkAppends(messages)
+	if !isRight || !m.checkCommit(messages) {
 		return false
 	}
 	for i := range rd.Messages {
@@ -52,7 +54,7 @@ func (m *member) checkWrite(rd *raft.Ready) bool {
 	m.ticket = rd.Ticket
 	if rd.HardStateChanged {
 		if rd.HardState.Term < m.hardState.Term {
-			return m.wrong("Ready: HardState goes back from term %d to term %d", m.hardState.Term, rd.HardState.Term)
+			return m.wrong("%s goes back from term %d to term %d", m.cluster.either("Ready: HardState", "Driver.Save: the term"), m.hardState.Term, rd.HardState.Term)
 		}
 		m.hardState = rd.HardState
 	}
@@ -97,8 +99,12 @@ func (m *member) checkStatus() bool {
 		}
 	}
 	switch {
+	case len(m.cluster.mistakes) > 0:
+		return false
 	case st.ID != m.id:
 		return m.wrong("Status: ID is %d", st.ID)
+	case st.Term == m.durable.Term && m.durable.Vote != raft.None && st.Vote != m.durable.Vote:
+		return m.wrong("%s is %d, but the disk has a vote for n%d in term %d", m.cluster.either("Status: Vote", "Flush: State.Vote"), st.Vote, m.durable.Vote, st.Term)
 	case st.Replacing:
 	case st.Handed != last && m.cluster.driven:
 		return m.wrong("Flush: State.LastIndex is %d, but the Raft has stored entries up to %d", st.LastIndex, last)
@@ -195,6 +201,9 @@ func (m *member) apply(entries []raft.Entry) bool {
 			return m.wrong("Ready: Committed hands out entry %d before Advance has said that it is durable", e.Index)
 		case e.Term != m.log[e.Index-1].Term || string(e.Data) != string(m.log[e.Index-1].Data):
 			return m.wrong("Ready: Committed has another entry %d than the one that was written", e.Index)
+		case e.Index <= uint64(len(m.cluster.committed)) && e.Term != m.cluster.committed[e.Index-1].Term:
+			return m.wrong("%s: the stored entry %d is of term %d, but the committed one is of term %d; entries that replace others must be stored, too",
+				m.cluster.either("Ready", "Driver.Write"), e.Index, e.Term, m.cluster.committed[e.Index-1].Term)
 		}
 		m.handedOut = e.Index
 		if c := m.cluster; e.Index > uint64(len(c.committed)) {

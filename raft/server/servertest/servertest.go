@@ -34,6 +34,8 @@ func Mistakes(newCore server.NewCore, can server.Abilities) []string {
 	}{
 		{true, "", (*cluster).checkBasics},
 		{true, "", (*cluster).checkReplacing},
+		{true, "", (*cluster).checkOlderLog},
+		{true, "", (*cluster).checkUncommitted},
 		{true, "in a cluster of one server: ", (*cluster).checkAlone},
 		{can.Snapshots, "", (*cluster).checkSnapshots},
 		{can.ChangesMembers() && can.AppliedConfigurations && !can.EarlyChanges, "", (*cluster).checkEarlyChange},
@@ -165,7 +167,7 @@ func (c *cluster) settle(index uint64) bool {
 	for _, m := range c.running() {
 		if lags(m) {
 			return m.wrong(c.either("Ready: entry %d was never handed out to be applied, although every message arrived; Committed ended at entry %d",
-				"Flush: State.Commit never reached entry %d, although every message arrived, and stays at %d; check the fields Index, LogTerm, Entries and Commit of messages, and Start.Members"), index, m.applied)
+				"Flush: State.Commit never reached entry %d, although every message arrived, and stays at %d; check the fields Term, Index, LogTerm, Reject, Entries and Commit of messages, and Start.Members"), index, m.applied)
 		}
 		if c.driven && m.acknowledged < index && m != c.leader() && len(c.voters) > 1 {
 			return m.wrong("Driver.Send: this follower has entry %d, but the highest Index of its MsgAppResp was %d; a response that accepts entries names the last one", index, m.acknowledged)
@@ -224,6 +226,9 @@ func (c *cluster) transfer() bool {
 // restart restarts a server from the durable state on its disk.
 func (m *member) restart() bool {
 	before := m.core.Status()
+	if m.cluster.driven && m.durable.Term < before.Term {
+		return m.wrong("Driver.Save: it has got only term %d, but State.Term is %d", m.durable.Term, before.Term)
+	}
 	m.applied, m.handedOut, m.leads = m.snapshot.Index, m.snapshot.Index, false
 	if !m.start() {
 		return false
