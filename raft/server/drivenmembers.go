@@ -92,8 +92,11 @@ func (d *Driver) isLeaving() bool {
 // Such a server would depose one leader after the other (thesis §4.2.3). A new member has a newer log.
 // Without a leader, the Raft must see the term of the request: a voter that lags may have spent its vote in it.
 func (d *Driver) isFromFormerMember(m *raft.Message) bool {
-	committed := d.configAt(d.committed()).index
-	knows := func(c configuration) bool { return c.index >= committed && c.conf.IsMember(m.From) }
+	inUse := d.configAt(d.disk.last()).index
+	if d.can.AppliedConfigurations {
+		inUse = d.configAt(d.committed()).index
+	}
+	knows := func(c configuration) bool { return c.index >= inUse && c.conf.IsMember(m.From) }
 	last := raft.EntryID{Index: m.Index, Term: m.LogTerm}
 	return (m.Type == raft.MsgVote || m.Type == raft.MsgPreVote) && !slices.ContainsFunc(d.configs, knows) &&
 		!last.NewerThan(raft.EntryID{Index: d.live.LastIndex, Term: d.live.LastTerm})

@@ -41,7 +41,7 @@ func (w *Watcher) judgeDeadline(number int) {
 // judgeProgress checks the middle of the liveness phase: a leader exists, and every client has
 // completed a new write. exemptions.go has the exceptions.
 func (w *Watcher) judgeProgress() {
-	if w.run.Leader() == 0 && !w.excusesMissingLeader() {
+	if w.run.Leader() == 0 && !w.excusesMissingLeader() && !w.excusesByChange() {
 		why := ""
 		if w.formerVotersDecide() {
 			why = "; the voters need the votes of removed servers or learners"
@@ -109,8 +109,10 @@ func (w *Watcher) recordApplied() {
 // within one election timeout the server must have applied something.
 func (w *Watcher) judgeConvergence() {
 	last, slow := w.judges.LedgerEnd(), &w.config.Slowness
-	if wanted := w.run.PendingMembership(); wanted != "" && !w.excusesByLoss() &&
-		!w.exempt(checker.ExemptSlowLeader, slow.Leaders) && !w.excusesBySnapshot() {
+	isExcused := func() bool {
+		return w.excusesByLoss() || w.exempt(checker.ExemptSlowLeader, slow.Leaders) || w.excusesBySnapshot()
+	}
+	if wanted := w.run.PendingMembership(); wanted != "" && !isExcused() && !w.excusesByChange() {
 		w.addFinding(checker.Liveness, "membership-not-reached", 0, wanted+w.formerVoterLeads())
 	}
 	w.judgeFinalReads()
@@ -127,8 +129,9 @@ func (w *Watcher) judgeConvergence() {
 				checker.Liveness, "server-missing", n.id, fmt.Sprintf("n%d does not run at the end of the liveness phase", n.id))
 			return
 		}
-		if applied := n.appliedIndex(); applied < w.end.committed && applied <= w.end.applied[i] && !n.catchesUp(w.end.pieces[i]) &&
-			(w.run.Leader() != 0 || !w.excusesByLoss()) {
+		applied := n.appliedIndex()
+		isStuck := applied < w.end.committed && applied <= w.end.applied[i] && !n.catchesUp(w.end.pieces[i])
+		if isStuck && !w.excusesLag(applied) {
 			w.addAgainst(checker.Evidence{Kind: kind.Committed, Index: applied + 1},
 				checker.Liveness, "no-convergence", n.id, fmt.Sprintf(
 					"n%d has applied entries up to %d and no more in the last %v, but %d entries are committed", n.id, applied, w.config.Raft.ElectionTimeout, last))
@@ -208,7 +211,7 @@ func (w *Watcher) judgeKnownMembers() {
 	changed := sim.Time(w.config.Window) // the faults ended then
 	for _, n := range w.servers {
 		if (voters | learners).Has(n.proc) {
-			changed = max(changed, n.configuredAt, n.committedAt)
+			changed = max(changed, n.configuredAt, n.committedAt, n.steps.at) // a change can wait for a slow member
 		}
 	}
 	for _, cl := range w.clients {

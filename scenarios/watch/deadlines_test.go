@@ -32,16 +32,52 @@ func (c *asking) Knows(id uint64) bool   { return id == 1 }
 func TestMembersAreKnownAfterTheFaults(t *testing.T) {
 	for _, tc := range []struct {
 		last time.Duration // begin of the client's last operation. The faults end after 30 seconds.
+		step time.Duration // the last one with which a slow member has caught up
 		want int
-	}{{31 * time.Second, 0}, {33 * time.Second, 1}} {
+	}{{last: 31 * time.Second}, {last: 33 * time.Second, want: 1}, {last: 33 * time.Second, step: 32 * time.Second}} {
 		w, _, _ := newWaitingRun()
 		w.run = &settledRun{clock{now: sim.Time(36 * time.Second)}}
 		w.config.Window, w.config.Raft = 30*time.Second, raft.Config{ElectionTimeout: time.Second}
 		w.servers[1].committedAt = sim.Time(29 * time.Second)
+		w.servers[1].steps.at = sim.Time(tc.step)
 		w.clients = []Client{&asking{last: sim.Time(tc.last)}}
 		w.judgeKnownMembers()
 		if found := w.findings.All(); len(found) != tc.want {
 			t.Errorf("last operation at %v: %v", tc.last, found)
+		}
+	}
+}
+
+// A change of the members can take a slow core beyond a deadline. One that has stopped is not excused.
+func TestOnlyARecentChangeExcusesASlowCore(t *testing.T) {
+	const now = sim.Time(time.Minute)
+	for _, tc := range []struct {
+		changed           time.Duration // so long ago
+		isFast, isExcused bool
+	}{{changed: time.Second, isExcused: true}, {changed: time.Second, isFast: true}, {changed: 5 * time.Second}} {
+		w, _, _ := newWaitingRun()
+		w.run = &settledRun{clock{now: now}}
+		w.config.Window, w.config.Raft, w.config.Abilities.FastCatchUp = 30*time.Second, raft.Config{ElectionTimeout: time.Second}, tc.isFast
+		w.servers[1].configuredAt = now.Add(-tc.changed)
+		if got := w.excusesByChange(); got != tc.isExcused {
+			t.Errorf("%+v: excused is %t", tc, got)
+		}
+	}
+}
+
+func TestAMemberMayWaitOnlyForWhatItsLeaderHasNotCommitted(t *testing.T) {
+	const now, committed = sim.Time(time.Minute), 7
+	for _, tc := range []struct {
+		applied   uint64
+		caughtUp  time.Duration // a voter has made its last step so long ago
+		isExcused bool
+	}{{applied: committed, isExcused: true}, {applied: committed - 1}, {applied: committed, caughtUp: 2 * time.Second}} {
+		w, _, _ := newWaitingRun()
+		w.run, w.catchUpAt = &settledRun{clock{now: now}}, now.Add(-tc.caughtUp)
+		w.config.Raft, w.config.Abilities.FastCatchUp = raft.Config{ElectionTimeout: time.Second}, false
+		w.servers[0].reported.commit = committed
+		if got := w.excusesLag(tc.applied); got != tc.isExcused {
+			t.Errorf("%+v: excused is %t", tc, got)
 		}
 	}
 }

@@ -54,6 +54,33 @@ func (w *Watcher) excusesByCatchUp(since sim.Time) bool {
 	return w.exempt(checker.ExemptSlowCatchUp, w.catchUpAt > max(since, 0))
 }
 
+// changeTimeouts is the number of election timeouts that may pass between two steps of a change of the membership. A
+// leader that removes itself needs a successor.
+const changeTimeouts = 4
+
+// excusesByChange reports whether a core that does not promise FastCatchUp is still at work on the operator's changes.
+func (w *Watcher) excusesByChange() bool {
+	if w.config.Abilities.FastCatchUp {
+		return false
+	}
+	since := max(w.run.Now().Add(-changeTimeouts*w.config.Raft.ElectionTimeout), sim.Time(w.config.Window))
+	hasChanged := func(n *Server) bool { return n.configuredAt > since }
+	hasMoved := func(n *Server) bool { return hasChanged(n) || n.steppedLately() }
+	isChanging := !w.run.MembershipSettled() || slices.ContainsFunc(w.servers, hasChanged)
+	return w.exempt(checker.ExemptSlowCatchUp, isChanging && slices.ContainsFunc(w.servers, hasMoved))
+}
+
+// excusesLag reports whether a member may stay at an entry, although later ones are committed. A new leader learns of
+// those only when a majority has caught up.
+func (w *Watcher) excusesLag(applied uint64) bool {
+	leader := w.server(w.run.Leader())
+	if leader == nil {
+		return w.excusesByLoss() || w.excusesByChange()
+	}
+	waitsForLeader := !w.config.Abilities.FastCatchUp && applied >= leader.reported.commit
+	return waitsForLeader && w.excusesByCatchUp(w.run.Now().Add(-w.config.Raft.ElectionTimeout)) || w.excusesByChange()
+}
+
 // excusesWait reports whether a client may still wait for an answer after the faults.
 func (w *Watcher) excusesWait(cl Client) bool {
 	return w.excusesByLoss() || w.exempt(checker.ExemptSlowAnswers, w.config.Slowness.Answers) || w.excusesBySnapshot() ||

@@ -88,11 +88,11 @@ func (s *story) termWords(n *Server, term uint64) string {
 
 // stepDownWords follows the words for a leader that steps down within its term.
 func (s *story) stepDownWords(n *Server, st *raft.Status) string {
-	silence := s.silenceOfMajority(n)
+	silence, conf := s.silenceOfMajority(n), n.host.Configuration()
 	switch {
 	case st.Stalled:
 		return ": it reports that its disk or its state machine hangs"
-	case !s.watcher.run.Voters().Has(n.proc):
+	case !s.watcher.run.Voters().Has(n.proc), !conf.IsVoter(n.id):
 		return ", and is not a voter"
 	case silence >= s.watcher.config.Raft.ElectionTimeout/2:
 		return fmt.Sprintf(", after %v without messages from a majority", silence.Truncate(time.Millisecond))
