@@ -78,6 +78,9 @@ func (h *history) broken(last *Event) []string {
 	if len(last.Procs) > 0 {
 		if it = last.Procs[0]; last.server && !h.tie {
 			who, it = it+" broke the rule", "it"
+			if h.finding.Property == checker.Liveness { // another server may keep it from its progress
+				who = "The violation shows on " + last.Procs[0]
+			}
 		}
 	}
 	when := " at " + seconds(last.At)

@@ -31,7 +31,7 @@ func legend(w io.Writer, rows []row, logs bool) {
 	}
 	text += "."
 	if has(func(r *row) bool { return r.alike > 1 }) {
-		text += " (+3) follows 3 lines like it that are left out."
+		text += " (+3) follows at least 3 lines like it that are left out."
 	}
 	if has(func(r *row) bool { return !logs && strings.Contains(r.Text, "/t") }) {
 		text += " 3/t1 is entry 3, of term 1."

@@ -89,7 +89,7 @@ func TestTheEndOfAllFaultsHealsALinkEarly(t *testing.T) {
 }
 
 func TestARemovalIsNoFault(t *testing.T) {
-	for how, want := range map[string]string{"removal": "since its first stop", "crash": "since its first fault"} {
+	for how, want := range map[string]string{"removal": "since a stop of ", "crash": "since a fault of "} {
 		p := newPlay()
 		p.System = realServers
 		p.timer("west")

@@ -3,6 +3,7 @@ package explain
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
@@ -46,15 +47,10 @@ func (h *history) findOdd(operations []Operation, shrunk bool) odd {
 		return o
 	}
 	o.servers = h.suspects(operations, struck, shrunk)
-	whose := "its" // other servers can have earlier and later faults
-	if len(o.servers) > 1 {
-		whose = "their"
-	}
 	for _, e := range struck {
 		if slices.ContainsFunc(h.struckBy(e), o.names) {
-			o.since, o.when = e.At, whose+" last "+strikeName(e)
-			if shrunk {
-				o.when = whose + " first " + strikeName(e)
+			o.since, o.when = e.At, "a "+strikeName(e)+" of "+sentences.List(h.struckBy(e))
+			if shrunk { // it begins at the first one, and otherwise at the last
 				break
 			}
 		}
@@ -148,7 +144,7 @@ func (e *Explanation) writeOdd(p *page) {
 	}
 	p.head(head)
 	if len(e.Names) > 0 {
-		p.paragraph("  ", "This follows "+sentences.List(e.Names)+" through the logs and files of all servers.")
+		p.paragraph("  ", "This follows these words of the violation through the logs and files of all servers: "+strings.Join(e.Names, ", ")+".")
 	}
 	p.events(rows, own, true)
 	if len(others) > 0 {

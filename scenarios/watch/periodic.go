@@ -107,7 +107,7 @@ func (n *Server) judgeLag(leader *Server) {
 	if now > since.Add(n.timeouts(lagTimeouts)) {
 		w.addFinding(checker.Liveness, "member-left-behind", n.id, fmt.Sprintf(
 			"n%d has had entries up to %d and has known of commitments up to %d since %v, but n%d leads and has committed entries up to %d. Both have worked and reached each other since %v",
-			n.id, n.reported.last, n.reported.commit, l.since, leader.id, l.until, since))
+			n.id, n.reported.last, n.reported.commit, l.since, leader.id, leader.reported.commit, since))
 		l.since = 0
 	}
 }

@@ -142,6 +142,11 @@ func (a *attempts) fail(t *attempt, why string, mark int) {
 	}
 	t.refused = true
 	number := a.operation(t)
-	a.events.Add(a.client.proc, kind.Failed, fmt.Sprintf("fails with c%d#%d at %s: %s", a.client.id, number, a.events.Name(t.server), why),
+	purpose := "of"
+	if t.opens {
+		purpose = "to open a session for"
+	}
+	text := fmt.Sprintf("has a failed attempt %s c%d#%d at %s: %s", purpose, a.client.id, number, a.events.Name(t.server), why)
+	a.events.Add(a.client.proc, kind.Failed, text,
 		"number", number, "error", why, "server", t.server, "mark", mark)
 }

@@ -13,6 +13,9 @@ type syncFate struct {
 	misled misled
 }
 
+// SpareSyncs lets all further syncs be calm, whatever the fates say.
+func (d *Disk) SpareSyncs() { d.syncing = asksNothing }
+
 // asksOfSyncs reports whether any fate of a sync can differ from calm. It looks only once, because
 // the result does not change during a run.
 func (d *Disk) asksOfSyncs(fates *sim.Fates) bool {

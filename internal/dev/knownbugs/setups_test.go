@@ -38,7 +38,7 @@ func TestEachSetupShowsItsMistake(t *testing.T) {
 		{"reported/leaseread", "leases/none", "old-leader", "ask-old-leader", "gets nothing from the leader"},
 		{"classic/oldterm", "classic/none", "winners", "elect", "is chosen to win"},
 		{"reported/selfcount", "classic/none", "winners", "take-holders", "has its response while the value"},
-		{"classic/oldsnap", "classic/none", "winners", "take-holders", "has lost a value that a client has seen"},
+		{"classic/oldsnap", "classic/none", "winners", "take-holders", "no longer has a synced copy of a value that a client has seen"},
 	} {
 		t.Run(c.bug, func(t *testing.T) {
 			server := openBug(t, c.bug)

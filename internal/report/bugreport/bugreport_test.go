@@ -85,8 +85,9 @@ func TestAnOperationOfTheOperatorIsNotOneRequest(t *testing.T) {
 	files := filesOf(false, func(w *record.Writer) {
 		w.Add(2, kind.Invoked, "", "number", 1, "what", "replace-member")
 		w.Add(2, kind.Request, "", "number", 1, "name", "replace-member", "operator", true)
+		w.Add(2, kind.Completed, "", "number", 1, "server", "n1", "answer", "n3 is replaced")
 	})
-	mustHave(t, files, "As the operator, begin `replace-member`")
+	mustHave(t, files, "As the operator, begin `replace-member`", "It ends at 0.000000 s: `n3 is replaced`.")
 }
 
 func TestALongCaseStaysShort(t *testing.T) {

@@ -93,7 +93,7 @@ func Files(rec *record.Record, at machinecopy.Moment) map[string][]byte {
 	files["steps.md"] = []byte("# All steps\n\n" + numbered(all) + "\n")
 	shown := chosen(all)
 	if len(shown) < len(all) {
-		r.add(fmt.Sprintf("These are %d of %d steps; bulk writes, earlier steps, milestones and failed requests are left out first. [steps.md](steps.md) has all.", len(shown), len(all)))
+		r.add(fmt.Sprintf("These are %d of %d steps: mostly the last ones of each kind. [steps.md](steps.md) has all.", len(shown), len(all)))
 	}
 	r.add(whereItShows(shown), numbered(shown), onSteps)
 	r.addVersions()

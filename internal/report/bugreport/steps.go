@@ -246,10 +246,13 @@ func (r *report) request(e *record.Event) (group, string) {
 		what += " as " + code(shortened(whole))
 	}
 	text := fmt.Sprintf("Send %s to %s (%s#%d). ", what, cmp.Or(sent.Str("server"), e.Str("asked"), "a server"), e.Proc, e.Int("number"))
-	if sent.Int("operator") != 0 { // one of its operations has several requests
+	isOfOperator := sent.Int("operator") != 0 // such an operation has several requests, to several servers
+	if isOfOperator {
 		text = fmt.Sprintf("As the operator, begin %s (%s#%d). ", what, e.Proc, e.Int("number"))
 	}
 	switch {
+	case done.Kind != "" && isOfOperator:
+		return groupRequest, text + fmt.Sprintf("It ends at %s: %s.", seconds(done.At), code(shortened(done.Str("answer"))))
 	case done.Kind != "":
 		return groupRequest, text + fmt.Sprintf("Result from %s at %s: %s.", campaign.Markdown(done.Str("server")), seconds(done.At), code(shortened(done.Str("answer"))))
 	case failed.Kind != "":
@@ -275,7 +278,9 @@ func fault(e *record.Event) (group, string) {
 	who, length := strings.Join(e.Strs("strikes"), ", "), millis(e.Int("for"))
 	switch e.Str("name") {
 	case "crash-at", "power-at", "term-at", "blackout", "crash-loop", "pause", "goroutine", "hold-goroutine", "upgrade", "depose", "sync-fails",
-		"isolate", "split", "cut", "partition", "repartition", "torn", "names", "landed", "early-size", "early-pages":
+		"isolate", "split", "cut", "partition", "repartition", "torn", "names", "landed", "early-size", "early-pages",
+		"elect", "ask-old-leader", "take-holders", "minority-cut", "minority-kill", "minority-power",
+		"race-term", "race-election", "race-vote", "race-write", "race-install", "race-stop":
 		return groupFault, ""
 	case "stall":
 		return groupFault, fmt.Sprintf("On %s, let no `fsync` return for %s.", who, length)

@@ -66,8 +66,11 @@ func Of(v *sim.Vocabulary, d sim.Disturbance) string {
 		if clients {
 			return fmt.Sprintf("%s %s for %s, also with clients", a, text, long)
 		}
-		return fmt.Sprintf("%s %s for %s", a, text, long)
+		return fmt.Sprintf("%s %s for %s, except with clients", a, text, long)
 	case "split":
+		if strings.Contains(value, clientsOnBothSides) {
+			return fmt.Sprintf("%s cannot reach the other servers for %s", side, long)
+		}
 		return fmt.Sprintf("%s cannot reach the other processes for %s", side, long)
 	case "cut":
 		if last == "one-way" {
@@ -203,8 +206,10 @@ func sideOf(v *sim.Vocabulary, d sim.Disturbance) []string {
 	if !ok {
 		return nil
 	}
-	return slices.DeleteFunc(strings.Split(strings.Fields(side)[0], ","), func(name string) bool { return name == "c-both" })
+	return slices.DeleteFunc(strings.Split(strings.Fields(side)[0], ","), func(name string) bool { return name == clientsOnBothSides })
 }
+
+const clientsOnBothSides = "c-both"
 
 // Roughly rounds a duration to three digits or so.
 func Roughly(d time.Duration) string {

@@ -105,7 +105,7 @@ func wordsOfGap(g native.Gap) string { return whenOf(g) + " in " + nameOfPlace(g
 
 func whenOf(g native.Gap) string {
 	if g.Operation == native.Starts {
-		return "at its start by the go statement"
+		return "when it is started by a call"
 	}
 	return g.Operation.When()
 }
@@ -124,7 +124,7 @@ func (n *node) letGoOn(goesOn func(*heldGoroutine) bool) bool {
 		if goesOn(held) {
 			held.until = n.world.stage.Kernel.Now()
 			n.life.process.Release(held.gap.Slot)
-			text := fmt.Sprintf("lets the goroutine go on that was held for %s in %s", sentences.Roughly(held.until.Sub(held.since)), nameOfPlace(held.gap))
+			text := fmt.Sprintf("lets the goroutine go on that was held for %s at a gap in %s", sentences.Roughly(held.until.Sub(held.since)), nameOfPlace(held.gap))
 			n.world.note(n.Proc, kind.Released, text, "place", nameOfPlace(held.gap), "position", held.gap.Position, "mark", 1)
 		}
 	}

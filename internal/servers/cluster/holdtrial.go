@@ -1,8 +1,8 @@
 package cluster
 
 // This file finds the hold that a failure needs. A trial repeats the run without some holds, so it equals the run up to the first of
-// them. Trials first find the last round whose holds the failure needs, and then the fewest holds of that round. Any change can make a rare
-// failure go away. So both results must also hold in a placebo trial, which begins that round some milliseconds later.
+// them. Trials first find the last round whose holds the failure needs, and then the fewest holds of that round. Both results must also
+// hold in placebo trials (placebos.go), which begin that round some milliseconds later.
 
 import (
 	"errors"
@@ -16,11 +16,8 @@ import (
 	"raftsim/sim"
 )
 
-// These bound the experiment with one run.
-const (
-	mostHoldTrials = 24
-	holdPlacebos   = 3
-)
+// mostHoldTrials bounds the experiment with one run.
+const mostHoldTrials = 18 + mostPlaceboTrials
 
 // holdTrial says which holds a further run has. All its methods take nil for the run itself.
 type holdTrial struct {
@@ -150,15 +147,11 @@ func (s *holdSearch) fewest(suspects []*heldGoroutine) []*heldGoroutine {
 }
 
 func (s *holdSearch) isNoChance(needed []*heldGoroutine) bool {
-	for placebo := 1; placebo <= holdPlacebos; placebo++ {
-		if t := s.try(needed[0], nil, placebo); !t.hasVerdict || s.fails(t) {
-			return false
-		}
-		if s.fails(s.try(needed[0], needed, placebo)) {
-			return true
-		}
+	passesWithout := func(placebo int) bool {
+		t := s.try(needed[0], nil, placebo)
+		return t.hasVerdict && !s.fails(t)
 	}
-	return false
+	return outlastsPlacebos(passesWithout, func(placebo int) bool { return s.fails(s.try(needed[0], needed, placebo)) })
 }
 
 // fails reports whether a trial has the violation. A further run does not look for hangs, but it sees the kill that each begins with.

@@ -101,7 +101,7 @@ func TestInspectionNamesTheOddServer(t *testing.T) {
 			r.ends(t, "SMS/replicas-differ", c.odd+` has "wrong" at position `)
 			e, v := r.first(t, c.odd, kind.Differed, `had "right"`), r.Violations[0]
 			since, seen := time.Duration(e.Int("since")), time.Duration(e.Int("seen"))
-			if since < 400*ms || since > c.damaged || seen < c.damaged || seen > c.seenBy || !strings.Contains(v.Detail, "last agreed with another server at "+since.Round(ms).String()) {
+			if since < 400*ms || since > c.damaged || seen < c.damaged || seen > c.seenBy || !strings.Contains(v.Detail, "on its highest common position at "+since.Round(ms).String()) {
 				t.Errorf("agreed at %v, differed at %v: %s", since, seen, v.Detail)
 			}
 			if len(r.Violations) != 1 || v.Mark != c.mark || (e.Int("odd") == 0) != c.tie || strings.Contains(v.Detail, "No majority") != c.tie {

@@ -102,7 +102,7 @@ func (n *node) adviceOnJoin(e ending) string {
 	if !isLeftOut || !mayHaveChosen || n.role.ReadyLog != "" {
 		return ""
 	}
-	return "this server had not yet responded to a client; if it was still joining, let ready.log wait for the line that says that it has joined\n"
+	return "this server had not yet completed an operation of a client; if it was still joining, let ready.log wait for the line that says that it has joined\n"
 }
 
 // retry notes a failed join.

@@ -25,7 +25,7 @@ func (w *world) obey() {
 		}
 		switch o.Action {
 		case workload.Retire:
-			note("is retired by %s: it is no member any more")
+			note("is retired by %s: raftsim no longer counts it as a member")
 			n.retired, n.leaves = true, w.node(o.Client).role == w.file.Operator
 			w.hasRetired = true
 			w.noteMembers()

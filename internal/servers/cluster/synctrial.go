@@ -81,6 +81,9 @@ func (n *node) losePower() {
 	if number == t.loss {
 		n.takePlacebo()
 	}
+	if number == t.loss && t.placebo > 0 { // these faults count the syncs, so each spared call moves them to another place
+		n.Disk.SpareSyncs()
+	}
 }
 
 // takePlacebo lets the next start of a server go another way, in a placebo trial.

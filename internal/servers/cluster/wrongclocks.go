@@ -1,8 +1,8 @@
 package cluster
 
 // This file tells whether a failure needs a stopped or wrong clock, as that of a correct lease does. A trial repeats the run with
-// true clocks: a suspended machine is only paused, and no clock drifts or jumps. Any change can make a rare failure go away. So it
-// must also stay in a placebo trial, which keeps these faults and moves their clocks by some milliseconds.
+// true clocks: a suspended machine is only paused, and no clock drifts or jumps. Its placebo trials
+// (placebos.go) move the clocks of these faults by some milliseconds.
 
 import (
 	"errors"
@@ -15,9 +15,6 @@ import (
 )
 
 const needsClock = ` (this case does not break this rule with true clocks. If the server relies on its clocks, as a lease does, add "clock" and "suspend" to except under [faults], and leave them out of --faults)`
-
-// clockPlacebos bounds the placebo trials. Each has a twin with true clocks.
-const clockPlacebos = 3
 
 // clockTrial says what a further run does with the faults of clocks.
 type clockTrial struct {
@@ -83,15 +80,12 @@ func (w *world) nameByClocks(v *sim.Vocabulary, c runs.Config, o *runs.Outcome, 
 }
 
 func (s *clockSearch) needsWrongClock(v shown) bool {
-	for placebo := range clockPlacebos + 1 {
-		if t := s.try(clockTrial{areTrue: true, placebo: placebo}); !t.hasVerdict || t.has(v) {
-			return false
-		}
-		if placebo > 0 && s.try(clockTrial{placebo: placebo}).has(v) {
-			return true
-		}
+	passesWithout := func(placebo int) bool {
+		t := s.try(clockTrial{areTrue: true, placebo: placebo})
+		return t.hasVerdict && !t.has(v)
 	}
-	return false
+	failsWith := func(placebo int) bool { return s.try(clockTrial{placebo: placebo}).has(v) }
+	return passesWithout(0) && outlastsPlacebos(passesWithout, failsWith)
 }
 
 // try makes each trial once. Beyond the limit, or after an error, that shows nothing and has no verdict.
@@ -99,7 +93,7 @@ func (s *clockSearch) try(t clockTrial) tried {
 	if result, isKnown := s.results[t]; isKnown || s.err != nil {
 		return result
 	}
-	if !s.supervisor.next("trying true clocks", 2*clockPlacebos+1) {
+	if !s.supervisor.next("trying true clocks", mostPlaceboTrials+1) {
 		s.isCutShort = true
 		return tried{}
 	}

@@ -125,7 +125,7 @@ func holdFault() ownFault {
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			h := holdOf(d)
 			place := cmp.Or(d.Value.Text, fmt.Sprint("the gap ", h.Gap))
-			return fmt.Sprintf("a goroutine is held in %s, while its server %s", place, phaseRows()[h.Phase].words)
+			return fmt.Sprintf("a goroutine is held at a gap in %s, while its server %s", place, phaseRows()[h.Phase].words)
 		},
 	}}
 }

@@ -114,7 +114,7 @@ func minorityFaults() (all []ownFault) {
 				if server := FirstOfMinority(d.Value); server != 0 {
 					first = stage.NameOf(server)
 				}
-				return fmt.Sprintf("a minority with %s %s, and stays out until the others respond", first, way.words)
+				return planWords + fmt.Sprintf("a minority with %s %s, and stays out until the others respond", first, way.words)
 			},
 		}})
 	}

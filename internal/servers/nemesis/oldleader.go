@@ -76,7 +76,7 @@ func oldLeaderFault() ownFault {
 		Doc: "the leader is stopped during a read; after another one has acknowledged a write, it gets a read, and then its old packets",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			stop := SetupOf(d.Value).text(map[Steps]string{0: "cut off", Pause: "paused", Suspend: "suspended"})
-			return "the leader is " + stop + " during a read, its successor gets a write, and the old leader gets a read"
+			return planWords + "the leader is " + stop + " during a read, its successor gets a write, and the old leader gets a read"
 		},
 	}}
 }

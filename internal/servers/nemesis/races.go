@@ -226,7 +226,7 @@ func raceFaults() (all []ownFault) {
 			Purpose: PurposeRaceTerm + sim.Purpose(i), Name: row.name, Fault: true, Timed: true, Fields: sim.FieldOrdinal,
 			Value: setupFormat{words: ofAll | row.words},
 			Doc:   "a round for lines hold-goroutine: " + row.doc,
-			Words: func(*sim.Vocabulary, sim.Disturbance) string { return row.doc },
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return planWords + row.doc },
 		}})
 	}
 	return append(all, holdFault())

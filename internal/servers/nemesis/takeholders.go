@@ -50,7 +50,7 @@ func takeHoldersFault() ownFault {
 		Purpose: PurposeTakeHolders, Name: "take-holders", Fault: true, Timed: true, Value: fromFormat{},
 		Doc: "when a client has seen a value that no majority stores, its holders are cut off, the others elect a leader, and a client reads",
 		Words: func(*sim.Vocabulary, sim.Disturbance) string {
-			return "the few servers that store a value which a client has seen are cut off, and the others elect a leader"
+			return planWords + "the few servers that store a value which a client has seen are cut off, and the others elect a leader"
 		},
 	}}
 }

@@ -94,5 +94,5 @@ func electWords(_ *sim.Vocabulary, d sim.Disturbance) string {
 	work := s.text(map[Steps]string{
 		Repair: ", which then begins to replicate its log", Serve: ", which then gets reads and writes", Read: ", which then gets reads",
 	})
-	return fmt.Sprintf("the leader %s, and the next election favours %s%s", end, winner, work)
+	return planWords + fmt.Sprintf("the leader %s, and the next election favours %s%s", end, winner, work)
 }

@@ -184,10 +184,13 @@ func (ch *replicaCheck) reportDispute(d dispute) {
 	text := fmt.Sprintf("has %q at %s, where %s had %q. ", its, d.odd.place(), t.witnessWords(d), theirs)
 	if !d.decided {
 		text += "No majority says which is right. "
+		if other := markOf(t.lastAgreed(d.usual), d.usual); other != mark {
+			text += fmt.Sprintf("The name is about %s; %s got there %s. ", name, stage.NameOf(d.usual.server), other)
+		}
 	}
 	before := "had never agreed with another server"
 	if agreed.at > 0 {
-		before = fmt.Sprint("last agreed with another server at ", time.Duration(agreed.at).Round(time.Millisecond))
+		before = fmt.Sprint("last agreed with another server on its highest common position at ", time.Duration(agreed.at).Round(time.Millisecond))
 	}
 	text += fmt.Sprintf("%s showed this at %v, and %s", name, time.Duration(d.odd.at).Round(time.Millisecond), before)
 	ch.note(d.odd.server, kind.Differed, text, "part", d.odd.Part, "position", d.odd.Position, "digest", its, "seen", d.odd.at, "since", agreed.at,
