@@ -16,7 +16,7 @@ stage_slurm() {
 stage_gitlab() {
 	can_isolate "jobs of GitLab" || return 0
 	if ! has_new_node || ! from_debian rsync jq; then
-		skip "jobs of GitLab" "they need Debian, and Node.js 22 or micromamba"
+		skip "jobs of GitLab" "they need Debian, and Node.js 26 or micromamba"
 		return
 	fi
 	npm install --silent --ignore-scripts --prefix "$work/npm" gitlab-ci-local@4.75.1
@@ -50,10 +50,10 @@ from_debian() {
 	install_packages "$@" >/dev/null || exit
 }
 
-# has_new_node puts Node.js 22 into the PATH, unless that or a newer one is there. gitlab-ci-local needs it.
+# has_new_node puts Node.js 26 into the PATH, unless that or a newer one is there. gitlab-ci-local needs it.
 has_new_node() {
-	node -e 'process.exit(parseInt(process.versions.node) < 22 ? 1 : 0)' 2>/dev/null && return
-	from_conda new-node 'nodejs>=22' && PATH=$work/conda-new-node/bin:$PATH
+	node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null && return
+	from_conda new-node 'nodejs>=26' && PATH=$work/conda-new-node/bin:$PATH
 }
 
 # faulty_project ENGINE enters a new repository with jobs, and with a server that loses writes. $state is a folder for the engine.

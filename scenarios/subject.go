@@ -107,8 +107,8 @@ func (p *fileParser) checkCore(s *Scenario, f *SeedFile) error {
 
 // namesOf returns the name of a core, and the less exact ones that fit it too.
 func namesOf(core string) []string {
-	if at := strings.LastIndexByte(core, '.'); at >= 0 {
-		return []string{core, core[:at], unnamedCore}
+	if pkg, _, hasType := strings.CutLast(core, "."); hasType {
+		return []string{core, pkg, unnamedCore}
 	}
 	return strings.Fields(core)
 }

@@ -170,7 +170,7 @@ func writeSchema(folder string) error {
 }
 
 // versionOfSim is the version of Go in the go.mod of the module sim.
-const versionOfSim = "1.26"
+const versionOfSim = "1.27"
 
 var goLine = regexp.MustCompile(`(?m)^go\s+(\S+)`)
 

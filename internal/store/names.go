@@ -96,13 +96,13 @@ func ending(kind string) string {
 func parseName(name string) file {
 	unknown := file{name: name}
 	stem, _, _ := strings.Cut(name, ".")
-	at := strings.LastIndexByte(stem, '-')
-	if at < 0 || !isChecksum(stem[at+1:]) {
+	head, sum, hasSum := strings.CutLast(stem, "-")
+	if !hasSum || !isChecksum(sum) {
 		return unknown
 	}
-	unknown.sum = stem[at+1:]
+	unknown.sum = sum
 	f, rest := unknown, ""
-	switch f.kind, rest, _ = strings.Cut(stem[:at], "-"); f.kind {
+	switch f.kind, rest, _ = strings.Cut(head, "-"); f.kind {
 	case kindShard, kindSum:
 		if f.plan, rest, _ = strings.Cut(rest, "-"); !isChecksum(f.plan) {
 			return unknown

@@ -13,12 +13,10 @@ const deleted = "nothing since "
 // operation wrote, or "nothing" for a key that was never written.
 func (s *kvSession) Answer(dst []byte, client, seq uint64) []byte {
 	line := s.Describe(nil, client, seq)
-	if at := bytes.LastIndex(line, []byte(" -> ")); at >= 0 {
-		line = line[at+len(" -> "):]
+	if _, answer, hasAnswer := bytes.CutLast(line, []byte(" -> ")); hasAnswer {
+		line = answer
 	}
-	if at := bytes.LastIndex(line, []byte(" [step")); at >= 0 {
-		line = line[:at]
-	}
+	line, _, _ = bytes.CutLast(line, []byte(" [step"))
 	line = bytes.ReplaceAll(line, []byte("never"), []byte("nothing"))
 	line = bytes.ReplaceAll(line, []byte("missing:"), []byte(deleted))
 	line = bytes.ReplaceAll(line, []byte("v:"), nil)

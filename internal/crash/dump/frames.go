@@ -31,8 +31,8 @@ func readFrames(stack string) (all []Frame) {
 	for ; len(lines) >= 2 && !strings.HasPrefix(lines[0], "created by "); lines = lines[2:] {
 		function := strings.TrimSpace(lines[0])
 		place, _, _ := strings.Cut(strings.TrimSpace(lines[1]), " +0x")
-		if colon := strings.LastIndexByte(place, ':'); colon >= 0 {
-			all = append(all, Frame{Function: function[:max(0, strings.LastIndexByte(function, '('))], File: place[:colon], Line: place[colon+1:]})
+		if file, line, hasLine := strings.CutLast(place, ":"); hasLine {
+			all = append(all, Frame{Function: function[:max(0, strings.LastIndexByte(function, '('))], File: file, Line: line})
 		}
 	}
 	return all

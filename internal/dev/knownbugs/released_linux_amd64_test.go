@@ -2,8 +2,6 @@ package main
 
 import (
 	"path/filepath"
-	"runtime"
-	"strings"
 	"testing"
 
 	"raftsim/internal/servers/cluster"
@@ -27,7 +25,7 @@ func TestReleasedCasesKeepTheirSteps(t *testing.T) {
 		}
 		names = append(names, cases...)
 	}
-	hasSameGo := strings.HasPrefix(runtime.Version(), "go1.26") // another standard library makes other calls
+	var steps uint64
 	for _, name := range names {
 		server := server
 		if name == inRuntime1+".seed" {
@@ -35,8 +33,13 @@ func TestReleasedCasesKeepTheirSteps(t *testing.T) {
 		}
 		file := must(campaign.Read(server.catalogue, name))
 		got, want := must(server.run(file.Case, scenarios.RunOptions{NoRemarks: true})).result, file.Expect
-		if got.Verdict != want.Verdict || hasSameGo && got.Steps != want.Steps {
-			t.Errorf("%s: %v after %d steps, want %v after %d", name, got.Verdict, got.Steps, want.Verdict, want.Steps)
+		if got.Verdict != want.Verdict {
+			t.Errorf("%s: %v, want %v", name, got.Verdict, want.Verdict)
 		}
+		steps += got.Steps
+	}
+	const stepsWithGo127 = 0 // the files have the steps with Go 1.26, whose standard library makes other calls
+	if steps != stepsWithGo127 {
+		t.Errorf("the cases have %d steps together, want %d", steps, stepsWithGo127)
 	}
 }

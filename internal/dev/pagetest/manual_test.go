@@ -6,7 +6,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -88,11 +87,8 @@ func leftOut(command string) string {
 // cannotRun says why this machine cannot run a command, or is "".
 func cannotRun(command string) string {
 	realServers := needsEtcd(command) || strings.Contains(command, "demo") || strings.HasPrefix(command, "simrun ")
-	switch {
-	case realServers && native.Supported() != nil:
+	if realServers && native.Supported() != nil {
 		return native.Supported().Error()
-	case realServers && !strings.HasPrefix(runtime.Version(), "go1.26"):
-		return "the page shows the runs of servers that Go 1.26 has built"
 	}
 	return ""
 }

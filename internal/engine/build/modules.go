@@ -69,11 +69,11 @@ func (b *builder) selectModules() error {
 	// The module of the package has the replace lines that lead to the other modules of the checkout.
 	holder := s.Package
 	for local[holder] == "" {
-		at := strings.LastIndex(holder, "/")
-		if at < 0 {
+		parent, _, hasParent := strings.CutLast(holder, "/")
+		if !hasParent {
 			return fmt.Errorf("no go.mod in %s names a module with the package %s; name a checkout of that module", s.Checkout, s.Package)
 		}
-		holder = holder[:at]
+		holder = parent
 	}
 	b.dir = local[holder]
 	if b.leaveWorkspace(); len(b.tooOld()) == 0 {

@@ -69,12 +69,12 @@ func TestCopiedProgramRunsWithoutGo(t *testing.T) {
 	}
 }
 
-// The long form also builds the guest with the next version of Go, which the go command downloads.
+// The long form also builds the guest with the older version of Go, which the go command downloads.
 func TestToolchains(t *testing.T) {
 	testlevel.Costly(t, "builds programs")
 	toolchains := []string{goEnv(t, "GOTOOLCHAIN")}
 	if testlevel.Long() {
-		toolchains = append(toolchains, "go1.27.3")
+		toolchains = append(toolchains, "go1.26.8")
 	}
 	for _, toolchain := range toolchains {
 		t.Setenv("GOTOOLCHAIN", toolchain)

@@ -1,6 +1,6 @@
 module raftsim/scenarios/hosted/examples/ovsdb
 
-go 1.26.0
+go 1.27.0
 
 require raftsim/scenarios/hosted/simclient v0.0.0
 

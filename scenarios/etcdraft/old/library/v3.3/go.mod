@@ -1,6 +1,6 @@
 module raftsim/scenarios/etcdraft/old/library
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/coreos/etcd v3.3.27+incompatible
