@@ -54,7 +54,7 @@ func withOneDash(cmd *cobra.Command, rest string) (name string) {
 // allowedValue says which values the flag takes.
 func allowedValue(e *pflag.InvalidValueError) string {
 	smaller := ""
-	if errors.Is(e, strconv.ErrRange) && !strings.HasPrefix(e.GetValue(), "-") {
+	if _, err := strconv.ParseUint(e.GetValue(), 0, 0); err == nil || errors.Is(err, strconv.ErrRange) {
 		smaller = "smaller "
 	}
 	switch kind := e.GetFlag().Value.Type(); kind {

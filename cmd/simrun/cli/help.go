@@ -145,6 +145,9 @@ func writeFlags(w io.Writer, cmd *cobra.Command, groups ...subject.FlagGroup) {
 			if flag == cmd.Root().Flag("format") { // all commands share this flag, but not its values
 				shown.Usage = "one of " + list(formatsOf(cmd))
 			}
+			if flag.Value.Type() == "bool" { // without its method IsBoolFlag, it gets no "[=true|false]"
+				shown.Value = struct{ pflag.Value }{flag.Value}
+			}
 			set.AddFlag(&shown)
 		}
 		if set.HasFlags() {

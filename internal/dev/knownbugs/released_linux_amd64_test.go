@@ -38,7 +38,7 @@ func TestReleasedCasesKeepTheirSteps(t *testing.T) {
 		}
 		steps += got.Steps
 	}
-	const stepsWithGo127 = 0 // the files have the steps with Go 1.26, whose standard library makes other calls
+	const stepsWithGo127 = 250_106 // the files have the steps with Go 1.26, whose standard library makes other calls
 	if steps != stepsWithGo127 {
 		t.Errorf("the cases have %d steps together, want %d", steps, stepsWithGo127)
 	}

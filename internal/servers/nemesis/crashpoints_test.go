@@ -12,8 +12,8 @@ func TestKindOfFile(t *testing.T) {
 		"./snap/db": "snap/db",
 		"/data/wal/000000000000000a-00000000000001f3.wal": "/data/wal/*.wal",
 		"snapshots/2-17-1700000000.tmp/meta.json":         "snapshots/*.tmp/meta.json",
-		"state.tmp3141592":                                "state.tmp*",
-		"blobs/fe/123e4567-abcd-12d3-a456-426614174000":   "blobs/*/*",
+		"state.tmp3141592": "state.tmp*",
+		"blobs/fe/123e4567-abcd-12d3-a456-426614174000": "blobs/*/*",
 		"keys/a #\n": "keys/*",
 	} {
 		if got := kindOfFile(file); got != want {
