@@ -1,6 +1,7 @@
 package build
 
 import (
+	"cmp"
 	"context"
 	"os/exec"
 	"regexp"
@@ -43,6 +44,6 @@ func (b *builder) leaveWorkspace() {
 }
 
 func (b *builder) findsPackage() bool {
-	_, err := b.run("list", "-find", "-tags="+strings.Join(b.source.Tags, ","), b.source.Package)
+	_, err := b.run("list", "-find", "-tags="+strings.Join(b.source.Tags, ","), cmp.Or(b.source.Package, "."))
 	return err == nil
 }

@@ -32,7 +32,7 @@ func TestPrograms(t *testing.T) {
 
 // The checksum is that of amd64. On arm64, the overlay computes the same hashes.
 func TestMapsHaveOneOrderOnAllArchitectures(t *testing.T) {
-	if got, want := newWorld(t, 1).n1.start("maps").finish(Exit{}), "18085a17\n"; got != want {
+	if got, want := newWorld(t, 1).n1.start("maps").finish(Exit{}), "eaf02623\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

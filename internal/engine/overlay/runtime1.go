@@ -113,6 +113,9 @@ func declaration1(pkg, name string) string {
 // places, each of which takes a little time, and the host hears when a test begins or fails.
 func (l *library) addTests1() {
 	l.files["runtime/simtests.go"] = textOf("runtime1/tests.go")
+	if strings.Contains(l.read("runtime/runtime2.go"), "\tcheaprand64 ") { // from Go 1.27 on
+		l.replace(change{"runtime/simtests.go", "mp.cheaprand = rand()", "mp.cheaprand, mp.cheaprand64 = uint32(rand()), rand()"})
+	}
 	l.files["runtime/simtestsabi.go"] = strings.Replace(textOf("runtime1/testsabi.go"), "package abi", "package runtime", 1)
 	for _, pkg := range []string{"internal/sync", "sync", "net", "os", "testing"} {
 		l.files[pkg+"/simtests.go"] = fmt.Sprintf(testDeclarations1, pkg[strings.LastIndexByte(pkg, '/')+1:])

@@ -53,7 +53,7 @@ var device struct {
 	from   *bufio.Reader
 }
 
-var errOutside = errors.New("simclient: this program is a client for the simulator: name it in a cluster.toml, and start simrun-hosted")
+var errOutside = errors.New("simclient: this program is a client for the simulator: name it in a cluster.toml, and start simrun with --cluster")
 
 func ask(m message) (r reply, err error) {
 	device.Lock()

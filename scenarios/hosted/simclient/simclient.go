@@ -1,4 +1,4 @@
-// Package simclient connects a client program with the simulator of simrun-hosted.
+// Package simclient connects a client program with the simulator of simrun.
 //
 // A client is an ordinary Go program with the real client library of the system under test. It gives
 // Run one function for each operation that cluster.toml names:
