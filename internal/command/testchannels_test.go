@@ -79,9 +79,7 @@ func Twice() int64 {
 			"a_test.go": "package mine\nimport (\"testing\"; \"" + module + "\")\nfunc TestTwice(t *testing.T) { if counter.Twice() != 2 { t.Fail() } }",
 		})
 		t.Setenv("GOWORK", must(os.Getwd())+"/go.work")
-		file := smallCaseOf(t, "")
-		edit(file, "\nbehaviour = ", "\nbehaviour = 2 # ") // an older case has no such places
-		simrun(t, cli.ExitInconclusive, "replay --search 0 "+file)
+		simrun(t, cli.ExitViolation, "replay --search 0 "+smallCaseOf(t, ""), "recorded faults: 1, all took effect")
 	}
 }
 

@@ -46,7 +46,7 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 
 	t.Run("replay", func(t *testing.T) {
 		for _, failure := range []string{"fails", "panics"} {
-			out := simrun(t, cli.ExitViolation, test+"Recorded --env VARIANT="+failure)
+			out := simrun(t, cli.ExitViolation, test+"Recorded --max-delay 0 --env VARIANT="+failure)
 			replay := commandIn(t, out, "replay") + " --search 7 --env VARIANT="
 			simrun(t, cli.ExitInconclusive, replay+"gone", "TestRecorded/sub has not passed")
 			simrun(t, cli.ExitInconclusive, replay+"skips", "TestRecorded/sub has not passed")

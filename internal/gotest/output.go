@@ -78,7 +78,7 @@ const longestLine = 1 << 20
 // Write implements io.Writer. A test may leave a line open, so a frame begins a new one, too.
 func (l *Lines) Write(b []byte) (int, error) {
 	isLeftOpen := len(l.rest) > 0 && l.by != l.restBy // by another goroutine
-	if isLeftOpen && (logged.Match(b) || bytes.HasPrefix(b, []byte(continued))) {
+	if isLeftOpen && (logged.Match(bytes.TrimPrefix(b, []byte(errorBegins))) || bytes.HasPrefix(b, []byte(continued))) {
 		l.Flush()
 	}
 	for rest := b; len(rest) > 0; {

@@ -92,8 +92,9 @@ func BenchmarkPage(b *testing.B) {
 func compressedSize(t testing.TB, text []byte) int {
 	t.Helper()
 	var packed bytes.Buffer
-	w := gzip.NewWriter(&packed)
-	_, err := w.Write(text)
+	w, err := gzip.NewWriterLevel(&packed, gzip.BestCompression) // the default level leaves base64 as it is, unlike the program gzip
+	must(t, err)
+	_, err = w.Write(text)
 	must(t, err)
 	must(t, w.Close())
 	return packed.Len()

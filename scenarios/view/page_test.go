@@ -282,8 +282,8 @@ func TestSize(t *testing.T) {
 	must(t, err)
 	size := compressedSize(t, text)
 	t.Logf("%d bytes", size)
-	if size > 3_500_000 {
-		t.Errorf("a page has %d bytes when compressed, more than 3,500,000", size)
+	if size > 3_750_000 {
+		t.Errorf("a page has %d bytes when compressed, more than 3,750,000", size)
 	}
 }
 

@@ -124,7 +124,7 @@ did not end.`,
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run that takes longer, and go on (exit code 70); 0 for no limit")
 	flags.DurationVar(&f.shrink, "shrink", 10*time.Second, "search this long for a smaller case of each finding; 0 for no search; without this flag, real servers get 100 runs for each, within a fifth of --time")
 	addExperiments(cmd, &f.experiments)
-	flags.BoolVar(&f.pages, "pages", false, "also write the page of view for each finding (4 MB each)")
+	flags.BoolVar(&f.pages, "pages", false, "also write the page of view for each finding (5 MB each)")
 	flags.BoolVar(&f.requireControl, "require-control", false, "for real servers: exit with 3 unless the self-check detects its deliberate data loss")
 	f.store.add(cmd)
 	a.addVolume(cmd)
