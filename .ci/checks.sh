@@ -82,7 +82,7 @@ stage_full() {
 # A package belongs to the last of these folders that holds it, and otherwise to the part "others".
 parts_test() {
 	printf '%s\n' others checker raft sim internal/engine internal/servers internal/dev scenarios \
-		scenarios/{mutants,mutants/auto,hosted,hosted/hashicorp,hosted/examples}
+		internal/tools/{mutants,mutants/auto} scenarios/{hosted,hosted/hashicorp,hosted/examples}
 }
 
 # stage_test PART runs the long forms of the tests, except those of the three packages that the next stages have.

@@ -267,7 +267,7 @@ on_32_bits() {
 		return
 	fi
 	packages=$(go list ./sim/... ./raft/... ./network/... ./faults/... ./checker/... \
-		./scenarios ./scenarios/{ledger,stage,watch,workload,world} ./scenarios/register/... ./internal/paxos/... ./internal/engine/linux/... | grep -v '/guard$')
+		./scenarios ./scenarios/workload ./internal/cores/... ./internal/run/{contract,counters,disk,stage} ./internal/register/... ./internal/paxos/... ./internal/engine/linux/...)
 	# shellcheck disable=SC2086 # one word per package
 	CGO_ENABLED=0 GOARCH=$arch go test -timeout="$2" $packages
 	CGO_ENABLED=0 GOARCH=$arch build simrun-32
@@ -282,7 +282,7 @@ with_race_detector() {
 		skip "-race tests and digests" "no cgo or no C compiler, which the race detector needs"
 		return
 	fi
-	go test -race -timeout="$2" ./scenarios/campaign/... ./cmd/...
+	go test -race -timeout="$2" ./internal/tools/campaign/... ./cmd/...
 	build simrun-race -race
 	same_digests "$1" "$work/simrun-race"
 }

@@ -28,14 +28,14 @@
 //     portion{knob: NAME, percent: 10} is drawn in one of ten runs of a swarm and leaves all other
 //     draws as they are.
 //  2. The method for which strike asks, if the world must do something new. It belongs in
-//     scenarios/world, or in scenarios/stage/links.go if it is about links. What only package
-//     network or sim/disk can do needs code there, too.
+//     internal/cores/world, or in internal/run/stage/links.go if it is about links. What only package
+//     network or internal/run/disk can do needs code there, too.
 //  3. scenarios/bites_test.go: a line that shows what the fault does to a run. Faults of links have
 //     theirs in bite_test.go.
 //  4. docs/raft/faults.md: say there what the fault may do, if its line does not.
 //  5. scenarios/register.go, if the family of the kind is cuts, crashes or pauses. Runs of the
 //     leaderless register have these families too: either Take accepts the option and the function
-//     survived in scenarios/register/config.go names the fault, or makeRegister sets the option to
+//     survived in internal/register/config.go names the fault, or makeRegister sets the option to
 //     zero.
 //
 // World gets no new methods, so strike asks whether the world has the new one:

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"testing"
 
+	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/server"
-	"raftsim/scenarios/world"
 )
 
 // essential is this project's core without the features that server.Basic refuses. If a run uses

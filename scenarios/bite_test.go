@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

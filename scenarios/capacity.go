@@ -4,8 +4,8 @@ import (
 	"math/bits"
 	"time"
 
+	"raftsim/internal/cores/watch"
 	"raftsim/raft"
-	"raftsim/scenarios/watch"
 	"raftsim/sim"
 )
 

@@ -3,7 +3,7 @@ package scenarios
 import (
 	"testing"
 
-	"raftsim/scenarios/watch"
+	"raftsim/internal/cores/watch"
 )
 
 // Clusters that the built-in scenarios make must make all progress. One in a thousand has so few

@@ -10,6 +10,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/client"
@@ -17,7 +18,6 @@ import (
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 )
 
 // counter is a user-defined state machine: "+" adds one, "?" reads, and both return the value. It

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/server"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

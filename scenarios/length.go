@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/scenarios/world"
+	"raftsim/internal/cores/world"
 	"raftsim/sim"
 )
 

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/cores/world"
 	"raftsim/raft"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"raftsim/faults"
+	"raftsim/internal/cores/world"
 	"raftsim/network"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

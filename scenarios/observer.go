@@ -1,7 +1,7 @@
 package scenarios
 
 import (
-	"raftsim/scenarios/world"
+	"raftsim/internal/cores/world"
 	"raftsim/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/scenarios/world"
+	"raftsim/internal/cores/world"
 	"raftsim/sim"
 )
 

@@ -4,14 +4,14 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/cores/world"
+	"raftsim/internal/run/disk"
 	"raftsim/network"
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/server"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // config translates a case into the configuration of the world.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/cores/world"
 	"raftsim/network"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

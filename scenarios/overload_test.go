@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"testing"
 
+	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/client"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

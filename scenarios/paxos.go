@@ -2,10 +2,10 @@ package scenarios
 
 import (
 	"raftsim/faults"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/paxos"
 	"raftsim/internal/paxos/cluster"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

@@ -12,13 +12,13 @@ import (
 	"pgregory.net/rapid"
 
 	"raftsim/faults"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/fixedseed"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/disk"
 	"raftsim/network"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // mustRun runs a case with recording, which implies that a key asked twice is a panic.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/checker"
-	"raftsim/scenarios/world"
+	"raftsim/internal/cores/world"
 	"raftsim/sim"
 )
 

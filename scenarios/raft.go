@@ -4,9 +4,9 @@ import (
 	"cmp"
 
 	"raftsim/checker"
-	"raftsim/scenarios/watch"
+	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/world"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

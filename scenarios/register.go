@@ -5,10 +5,10 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/cores/world"
+	"raftsim/internal/register"
 	"raftsim/raft"
-	"raftsim/scenarios/register"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

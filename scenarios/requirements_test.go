@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/mutants"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/mutants"
 )
 
 // Runs of a scenario continue, a block of seeds at a time, until every event in the table has

@@ -7,10 +7,10 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/crash/fingerprint"
 	"raftsim/raft/client"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

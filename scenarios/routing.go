@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/cores/world"
 	"raftsim/raft/front"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

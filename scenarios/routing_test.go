@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/client"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/cores/world"
 	"raftsim/raft/client"
-	"raftsim/scenarios/world"
 )
 
 // fastest is a meter that keeps the shortest operation of each client.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/scenarios/world"
+	"raftsim/internal/cores/world"
 	"raftsim/sim"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
-	"raftsim/scenarios/world"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write the transcripts of the stories anew")

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 )
 
 // savedCounter is version 1 of a counter that has snapshots.

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/watch"
 	"raftsim/internal/dev/testlevel"
-	"raftsim/scenarios/watch"
 	"raftsim/sim"
 )
 

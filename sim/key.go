@@ -12,10 +12,10 @@ type ProcID uint16
 //
 //	  1-15   network
 //	 16-47   faults
-//	 48-63   sim/disk
+//	 48-63   internal/run/disk
 //	 64      options that a seed draws ([KnobWords])
-//	 65-95   clients: scenarios/workload, scenarios/register
-//	 96-111  Raft servers: scenarios/world
+//	 65-95   clients: scenarios/workload, internal/register
+//	 96-111  Raft servers: internal/cores/world
 //	112-127  faults, continued
 //	128-255  purposes of users
 type Purpose uint8

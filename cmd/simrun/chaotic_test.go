@@ -10,8 +10,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/cores/world"
 	"raftsim/scenarios"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

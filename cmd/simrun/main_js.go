@@ -1,8 +1,8 @@
 package main
 
 import (
+	"raftsim/internal/tools/view/guest"
 	"raftsim/scenarios"
-	"raftsim/scenarios/view/guest"
 )
 
 // main serves a page of simrun view, as cli.Run does in a browser. Package cli would add the parser of the

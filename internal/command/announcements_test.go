@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/report/summary"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

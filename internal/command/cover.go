@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/servers/cluster"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // covering is the flags --cover and --cover-packages.

@@ -14,8 +14,8 @@ import (
 
 	"raftsim/internal/engine/native"
 	"raftsim/internal/gotest"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/cluster"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

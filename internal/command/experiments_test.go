@@ -16,8 +16,8 @@ import (
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/check/names"
 	"raftsim/internal/run/behaviour"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/servers"
 )
 

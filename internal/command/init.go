@@ -18,7 +18,7 @@ import (
 	"raftsim/internal/command/subject"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
 

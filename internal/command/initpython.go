@@ -13,7 +13,7 @@ import (
 
 	"raftsim/internal/command/subject"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 var (

@@ -21,8 +21,8 @@ import (
 	"raftsim/internal/gotest"
 	"raftsim/internal/run/carryover"
 	"raftsim/internal/run/seedflags"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/gotest"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

@@ -20,7 +20,7 @@ import (
 	"raftsim/internal/gotest"
 	"raftsim/internal/report/status"
 	"raftsim/internal/run/further"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // testCommand is the command test with its flags.

@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/gotest"
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/report/summary"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
 

@@ -12,8 +12,8 @@ import (
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/gotest"
 	"raftsim/internal/report/summary"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

@@ -18,8 +18,8 @@ import (
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/report/status"
 	"raftsim/internal/report/summary"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

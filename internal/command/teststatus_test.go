@@ -10,8 +10,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/gotest"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // foundSeeds has the seeds that would get a line "found".

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/report/summary"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
 

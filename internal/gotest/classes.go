@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	runs "raftsim/internal/cores/world"
 	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
-	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

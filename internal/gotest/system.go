@@ -22,15 +22,15 @@ import (
 	"time"
 
 	"raftsim/checker"
+	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/report/status"
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/seedflags"
+	"raftsim/internal/run/stage"
 	"raftsim/scenarios"
-	"raftsim/scenarios/stage"
-	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

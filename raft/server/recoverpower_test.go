@@ -8,12 +8,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	simdisk "raftsim/internal/run/disk"
 	"raftsim/raft"
 	"raftsim/raft/statemachine"
 	"raftsim/raft/storage"
 	"raftsim/raft/vfs"
 	"raftsim/sim"
-	simdisk "raftsim/sim/disk"
 )
 
 // simulated is a disk of the simulator whose syncs complete when completions is called.

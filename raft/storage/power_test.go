@@ -4,10 +4,10 @@ import (
 	"errors"
 	"testing"
 
-	"raftsim/raft/storage/powerloss"
+	"raftsim/internal/run/disk"
+	"raftsim/internal/tools/powerloss"
 	"raftsim/raft/vfs"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // computer is a simulated disk as a powerloss.Machine. Half of its processes end with a crash, and

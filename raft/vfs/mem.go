@@ -11,7 +11,7 @@ import (
 // error of FailSyncs, and its completion waits until Completions returns it. The zero value is
 // empty and ready to use.
 //
-// For crashes, power losses and delayed completions use the simulated disk (package sim/disk).
+// For crashes, power losses and delayed completions use the simulated disk (package internal/run/disk).
 type Mem struct {
 	names   []memName // in ascending order
 	done    []Completion

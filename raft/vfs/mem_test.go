@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
+	"raftsim/internal/dev/vfstest"
 	"raftsim/raft/vfs"
-	"raftsim/raft/vfs/vfstest"
 )
 
 func TestMemConforms(t *testing.T) {

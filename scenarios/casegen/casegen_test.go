@@ -14,10 +14,10 @@ import (
 	"pgregory.net/rapid"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/fixedseed"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

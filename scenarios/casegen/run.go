@@ -12,8 +12,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // TestFound replays what campaigns have found in the library. A case that passes belongs in

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // These tests check that the adapter takes no precautions that could hide a defect of the library.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/simtest"
 )
 

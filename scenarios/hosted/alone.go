@@ -7,10 +7,10 @@ import (
 	"io"
 	"time"
 
+	"raftsim/internal/run/disk"
+	"raftsim/internal/run/stage"
 	"raftsim/scenarios/hosted/wasi"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // Alone is a run of one process without clients and faults, such as the tests of a package.

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"raftsim/internal/dev/conformance"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/shrink"
 )
 
 func TestConformance(t *testing.T) {

@@ -2,10 +2,10 @@ package hosted
 
 import (
 	"raftsim/faults"
+	"raftsim/internal/cores/world"
+	"raftsim/internal/run/disk"
 	"raftsim/network"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
-	"raftsim/sim/disk"
 )
 
 // counts counts the events of a run.

@@ -8,8 +8,8 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/stage"
 	"raftsim/scenarios/hosted/wasi"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -3,7 +3,7 @@ package hosted
 import (
 	"testing"
 
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"raftsim/internal/engine/linux/sockets"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

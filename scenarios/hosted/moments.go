@@ -1,6 +1,6 @@
 package hosted
 
-import "raftsim/scenarios/stage"
+import "raftsim/internal/run/stage"
 
 // moment is a point in the work of a server at which a fault can stop it.
 type moment uint8

@@ -9,9 +9,9 @@ import (
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/linux/sockets"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/stage"
 	"raftsim/network"
 	"raftsim/scenarios/hosted/wasi"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

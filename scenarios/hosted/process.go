@@ -8,8 +8,8 @@ import (
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/engine/linux/sockets"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/stage"
 	"raftsim/scenarios/hosted/wasi"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/cores/world"
 	"raftsim/scenarios"
 	"raftsim/scenarios/hosted/wasi"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

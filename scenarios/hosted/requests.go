@@ -4,9 +4,9 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"raftsim/internal/run/stage"
 	"raftsim/network"
 	"raftsim/scenarios/hosted/wasi"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

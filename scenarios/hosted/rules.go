@@ -8,7 +8,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

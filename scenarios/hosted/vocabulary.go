@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/run/disk"
+	"raftsim/internal/run/stage"
 	"raftsim/network"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 const (

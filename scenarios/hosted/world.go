@@ -7,14 +7,14 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/run/disk"
+	"raftsim/internal/run/stage"
 	"raftsim/network"
 	"raftsim/scenarios/hosted/wasi"
-	"raftsim/scenarios/stage"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // config has everything that a run depends on, besides the program.

@@ -4,10 +4,10 @@ import (
 	"context"
 	"sync/atomic"
 
+	"raftsim/internal/cores/world"
 	"raftsim/internal/run/further"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/world"
 )
 
 // earlyResult has the result of a failing run before its experiments, which a time limit may end.

@@ -39,8 +39,8 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

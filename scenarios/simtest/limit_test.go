@@ -10,10 +10,10 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/run/further"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // repeater is a protocol with code that is not Go, as in package campaign.

@@ -7,9 +7,9 @@ import (
 	"os"
 	"testing"
 
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 )
 
 // These are numbers of similar runs.

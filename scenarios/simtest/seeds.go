@@ -16,8 +16,8 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/names"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )

@@ -12,9 +12,9 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"raftsim/checker"
+	"raftsim/internal/tools/campaign"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )

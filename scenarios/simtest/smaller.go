@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // smaller looks for the smallest case that shows a failure, writes it beside the failure's seed

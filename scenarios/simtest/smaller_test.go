@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 )
 
 // A failing seed leaves its file and a smaller case, also among the artifacts of the test if go

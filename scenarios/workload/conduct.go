@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"raftsim/internal/run/stage"
 	"raftsim/raft/client"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

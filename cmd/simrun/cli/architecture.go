@@ -4,8 +4,8 @@ import (
 	"regexp"
 	"runtime"
 
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/shrink"
 )
 
 // writtenOn finds the architecture in the last line of campaign.Human, for files without Expect.Architecture.

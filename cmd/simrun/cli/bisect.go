@@ -16,10 +16,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/tools/bisect"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/bisect"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 )
 
 func newBisect(a *app) *cobra.Command {

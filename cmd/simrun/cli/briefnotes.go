@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"raftsim/internal/report/summary"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

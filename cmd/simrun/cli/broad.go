@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"raftsim/internal/check/names"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
 

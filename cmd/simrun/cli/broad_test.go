@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"raftsim/internal/report/summary"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 func TestBroadEntriesGetTheirReplacements(t *testing.T) {

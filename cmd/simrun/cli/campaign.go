@@ -16,8 +16,8 @@ import (
 	"raftsim/internal/command/subject"
 	"raftsim/internal/run/further"
 	"raftsim/internal/store/night"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

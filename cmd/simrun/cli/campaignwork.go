@@ -8,8 +8,8 @@ import (
 	"io"
 	"strings"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // writeConfirmed tells what the second run of a finding has added. It writes nothing if there is no news.

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"strings"
 
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 

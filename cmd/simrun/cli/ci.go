@@ -11,9 +11,9 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
+	"raftsim/internal/run/stage"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // nasty is text of a user's application that each format has to escape.

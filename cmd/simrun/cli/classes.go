@@ -9,7 +9,7 @@ import (
 
 	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
 

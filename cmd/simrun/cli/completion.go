@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftsim/internal/command/subject"
-	"raftsim/scenarios/measure"
+	"raftsim/internal/tools/measure"
 )
 
 // completions are the words that a shell offers. With files, it offers the files with these

@@ -10,7 +10,7 @@ import (
 
 	"raftsim/internal/check/names"
 	"raftsim/internal/store/night"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // writeKnownLines prints the entries that make findings known, and those that have followed a renamed function.

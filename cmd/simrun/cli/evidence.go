@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // runControl makes the control run of a subject that has one, and returns nil for any other.

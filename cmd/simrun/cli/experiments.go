@@ -11,12 +11,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/cores/world"
 	"raftsim/internal/report/status"
 	"raftsim/internal/run/further"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

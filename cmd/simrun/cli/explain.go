@@ -18,8 +18,8 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/recordfile"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/explain"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/explain"
 	"raftsim/scenarios/record"
 )
 

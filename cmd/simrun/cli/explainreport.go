@@ -1,8 +1,8 @@
 package cli
 
 import (
+	"raftsim/internal/tools/explain"
 	"raftsim/scenarios"
-	"raftsim/scenarios/explain"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )

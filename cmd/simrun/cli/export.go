@@ -21,12 +21,12 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/run/recordfile"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/explain"
+	"raftsim/internal/tools/export"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/explain"
-	"raftsim/scenarios/export"
 	"raftsim/scenarios/record"
-	"raftsim/scenarios/shrink"
 	"raftsim/scenarios/workload"
 )
 

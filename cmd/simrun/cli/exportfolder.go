@@ -11,7 +11,7 @@ import (
 
 	"raftsim/internal/report/bugreport"
 	"raftsim/internal/run/machinecopy"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // exportFolder writes a folder for each time of --at.

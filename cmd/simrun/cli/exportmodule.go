@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 var namesRaftsim = regexp.MustCompile(`(?m)^\s*(module\s+raftsim\s*$|(require\s+)?raftsim\s+v)`)

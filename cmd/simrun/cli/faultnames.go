@@ -2,7 +2,7 @@ package cli
 
 import (
 	"raftsim/internal/report/faultname"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // labels returns the names that texts give to the faults of all scenarios.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 )
 
 func TestAFindingHasOneCommandAndItsProblems(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"raftsim/internal/report/summary"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 )
 
 func TestAFindingHasItsNotes(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

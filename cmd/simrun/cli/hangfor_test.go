@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 func TestStuckTestsGetMoreTime(t *testing.T) {

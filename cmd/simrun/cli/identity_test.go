@@ -13,9 +13,9 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/tools/campaign"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/workload"
 )
 

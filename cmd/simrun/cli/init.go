@@ -16,8 +16,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/command/cifiles"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 func newInit(a *app) *cobra.Command {

@@ -3,7 +3,7 @@ package cli
 import (
 	"testing"
 
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // Jobs build the same simrun as the one that has written them.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/tools/view/guest"
 	"raftsim/scenarios"
-	"raftsim/scenarios/view/guest"
 )
 
 // inPage says that the program runs in a page of simrun view. There it has no command line, and the

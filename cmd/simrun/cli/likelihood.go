@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/likelihood"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/likelihood"
 	"raftsim/sim"
 )
 

@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
 

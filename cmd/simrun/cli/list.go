@@ -13,7 +13,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/report/faultname"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
 

@@ -21,8 +21,8 @@ import (
 
 	"raftsim/internal/bundle"
 	"raftsim/internal/command/subject"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/measure"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/measure"
 )
 
 // wanFlags are the flags of the table wan.

@@ -12,8 +12,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

@@ -17,7 +17,7 @@ import (
 
 	"raftsim/internal/report/nightreport"
 	"raftsim/internal/store"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 type morningFlags struct {

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"raftsim/internal/report/nightreport"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
 

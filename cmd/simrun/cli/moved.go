@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 )
 
 // readSeedFile reads a file whose case the command will run. If another build has written it, a first run shows whether

@@ -12,11 +12,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/mutants"
+	"raftsim/internal/tools/mutants/auto"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/mutants"
-	"raftsim/scenarios/mutants/auto"
-	"raftsim/scenarios/shrink"
 )
 
 type mutantsFlags struct {

@@ -12,10 +12,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/mutants"
+	"raftsim/internal/tools/mutants/auto"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/mutants"
-	"raftsim/scenarios/mutants/auto"
 )
 
 // autoTime is the default of --time with --auto.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/mutants/scoreboard"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/mutants/scoreboard"
 )
 
 // scoreboardResults is the default of --results with --scoreboard and --compare.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftsim/internal/report/summary"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"raftsim/internal/store"
 	"raftsim/internal/store/night"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // storeFlags are the flags of campaign for a store.

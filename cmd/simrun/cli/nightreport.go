@@ -8,8 +8,8 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/store"
 	"raftsim/internal/store/night"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

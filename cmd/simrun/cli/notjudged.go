@@ -5,9 +5,9 @@ import (
 	"io"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/world"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/world"
 )
 
 // ExemptionReport is an exemption of the judges: something that they did not judge.

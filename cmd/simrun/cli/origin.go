@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"raftsim/internal/run/origin"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 func (a *app) origin(names ...string) origin.Origin { return origin.OfScenarios(a.cat, names...) }

@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
+	"raftsim/internal/tools/view"
+	"raftsim/internal/tools/view/guest"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
-	"raftsim/scenarios/shrink"
-	"raftsim/scenarios/view"
-	"raftsim/scenarios/view/guest"
 )
 
 // pager writes the pages of one command.

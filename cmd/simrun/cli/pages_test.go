@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/view"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/view"
 )
 
 // TestPages writes the pages of two findings: one has a smaller case, and beside the other one is a

@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/explain"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/explain"
 )
 
 func addPassingFlag(cmd *cobra.Command, runs *uint64) {

@@ -11,11 +11,11 @@ import (
 	"testing"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/crash/fingerprint"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

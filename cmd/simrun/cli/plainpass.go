@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"raftsim/internal/report/summary"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // faultFamilies has the words for faults, and the counters that show that one has taken effect.

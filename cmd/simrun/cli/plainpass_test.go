@@ -3,8 +3,8 @@ package cli
 import (
 	"testing"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 func TestFaultFamiliesNameCounters(t *testing.T) {

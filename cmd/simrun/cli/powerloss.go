@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/raft/storage/powerloss"
+	"raftsim/internal/tools/powerloss"
 	"raftsim/scenarios"
 )
 

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"raftsim/internal/report/status"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
 

@@ -8,10 +8,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/run/recordfile"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/view/guest"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
-	"raftsim/scenarios/view/guest"
 )
 
 // namedRecord returns the record that an argument names: a saved one, or that of a run of a seed file or

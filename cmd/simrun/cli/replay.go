@@ -21,9 +21,9 @@ import (
 	"raftsim/internal/check/names"
 	"raftsim/internal/run/further"
 	"raftsim/internal/run/origin"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 

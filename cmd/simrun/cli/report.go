@@ -10,11 +10,11 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/run/origin"
+	"raftsim/internal/tools/bisect"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/likelihood"
+	"raftsim/internal/tools/measure"
 	"raftsim/scenarios"
-	"raftsim/scenarios/bisect"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/likelihood"
-	"raftsim/scenarios/measure"
 )
 
 // Report is the result of a command as JSON: one document on stdout. The first six fields are in

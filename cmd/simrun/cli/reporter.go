@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // useReporter passes what a campaign tells to the reporter of its subject, if there is one.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // seedFlags are the names under which every command with seeds takes them. The help of a command

@@ -11,8 +11,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/report/summary"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )

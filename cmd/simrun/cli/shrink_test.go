@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/world"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/check/names"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 

@@ -12,8 +12,8 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/report/summary"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

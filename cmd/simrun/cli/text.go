@@ -10,7 +10,7 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/report/summary"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // columns is the width of text reports. Only words that are longer stand out: paths, and commands

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // Commands fit the page, and a shell that joins their lines reads the command.

@@ -16,8 +16,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/command/subject"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

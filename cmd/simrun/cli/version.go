@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 func newVersion(a *app) *cobra.Command {

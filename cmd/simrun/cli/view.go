@@ -15,10 +15,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/run/recordfile"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/view"
+	"raftsim/internal/tools/view/guest"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/view"
-	"raftsim/scenarios/view/guest"
 )
 
 type viewFlags struct {

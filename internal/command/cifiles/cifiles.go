@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"raftsim/internal/command/subject"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 //go:embed templates

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // Program is the command that the jobs build and run.

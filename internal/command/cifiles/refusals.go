@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"raftsim/internal/command/subject"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // checkNeeds refuses jobs whose checkout lacks a program of the cluster.

@@ -16,8 +16,8 @@ import (
 	"raftsim/internal/report/summary"
 	"raftsim/internal/run/further"
 	"raftsim/internal/run/redact"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )

@@ -9,10 +9,10 @@ import (
 
 	"raftsim/checker"
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/cores/world"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/shrink"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/cores/watch"
 	"raftsim/raft/client"
 	"raftsim/scenarios"
-	"raftsim/scenarios/watch"
 	"raftsim/sim"
 )
 

@@ -11,10 +11,10 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/tools/explain"
+	"raftsim/internal/tools/view"
 	"raftsim/scenarios"
-	"raftsim/scenarios/explain"
 	"raftsim/scenarios/record"
-	"raftsim/scenarios/view"
 )
 
 // record checks that the record has the whole run, and that writing it changes nothing.

@@ -13,13 +13,13 @@ import (
 
 	"raftsim/checker"
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/explain"
+	"raftsim/internal/tools/export"
+	"raftsim/internal/tools/likelihood"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/casegen"
-	"raftsim/scenarios/explain"
-	"raftsim/scenarios/export"
-	"raftsim/scenarios/likelihood"
-	"raftsim/scenarios/shrink"
 	"raftsim/scenarios/simtest"
 )
 

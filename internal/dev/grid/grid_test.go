@@ -15,7 +15,7 @@ import (
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/command"
 	"raftsim/internal/dev/testlevel"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 func TestGrid(t *testing.T) {

@@ -15,8 +15,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

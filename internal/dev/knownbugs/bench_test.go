@@ -11,8 +11,8 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 func enterRoot(t *testing.T) {

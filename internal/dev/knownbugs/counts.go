@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // countLine also has the flags on which the count depends.

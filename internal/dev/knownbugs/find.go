@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 )
 
 // narrowedSearches returns a campaign for each selected case that was edited or prepared, and for each case that the

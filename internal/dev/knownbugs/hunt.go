@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // Each campaign of a store has its own range of seeds. The authors of workloads try only seeds below the first range.

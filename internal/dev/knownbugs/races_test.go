@@ -9,10 +9,10 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
-	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 

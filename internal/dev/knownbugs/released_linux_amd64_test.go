@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // Earlier commits have written these cases for the correct small server. Most have random faults, so they also keep the search.

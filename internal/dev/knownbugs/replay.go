@@ -10,8 +10,8 @@ import (
 	"regexp"
 	"slices"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // replayAll replays the selected cases. A file that no list names is a failure, because no command would check it.

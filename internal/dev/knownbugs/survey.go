@@ -17,7 +17,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/run/recordfile"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // A campaign on today's release gives each violation a label: the defect whose sign it fits, or else its own identity.

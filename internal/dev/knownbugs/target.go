@@ -15,8 +15,8 @@ import (
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )

@@ -86,8 +86,8 @@ var guides = map[string]guide{
 		folder:  "demo",
 		before:  map[string]string{"init cluster": "mv cluster.toml finished.toml", "run calm": "mv finished.toml cluster.toml"},
 	},
-	"../scenarios/measure/wan.md":    {replace: []string{"sdpaxos", "sdpaxos --seeds 1-20"}},
-	"raft/your-own-state-machine.md": {folder: "docs/counter", replace: []string{"10m", "10x"}},
+	"../internal/tools/measure/wan.md": {replace: []string{"sdpaxos", "sdpaxos --seeds 1-20"}},
+	"raft/your-own-state-machine.md":   {folder: "docs/counter", replace: []string{"10m", "10x"}},
 
 	"evidence/figures.md": {
 		replace: []string{"bench classic members reported library", "bench index", "bench classic --seeds", "bench index --seeds", "bench hkv ekv", "bench ekv/sendfirst", "NAME", "Idle", "-count 3", "", "--rounds 5", "--rounds 1"},

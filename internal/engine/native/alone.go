@@ -14,11 +14,11 @@ import (
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/linux/sockets"
 	"raftsim/internal/engine/linux/system"
+	"raftsim/internal/run/disk"
 	"raftsim/internal/run/machinecopy"
+	"raftsim/internal/run/stage"
 	"raftsim/network"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // Alone is a run of one program and its children without faults, such as the tests of a package.

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"raftsim/internal/engine/linux/files"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/disk"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // The guest makes 2,000 writes and 100 syncs. It needs a switch for each sync, and some for its start.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/linux"
-	"raftsim/sim/disk"
+	"raftsim/internal/run/disk"
 )
 
 const msAsync, msInvalidate, msSync = 1, 2, 4

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/run/machinecopy"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 )
 
 // CopyFiles returns the files of a disk as its processes see them. It does not change the run.

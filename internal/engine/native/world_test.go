@@ -15,9 +15,9 @@ import (
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/linux/sockets"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/disk"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 var buildGuest = sync.OnceValues(func() (*Binary, error) {

@@ -1,8 +1,8 @@
 package cluster
 
 import (
+	"raftsim/internal/cores/world"
 	"raftsim/internal/paxos"
-	"raftsim/scenarios/world"
 )
 
 // event is a row of the table: how reports count an event of a protocol, and how explanations tell it.

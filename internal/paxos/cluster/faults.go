@@ -8,11 +8,11 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/paxos"
 	"raftsim/internal/paxos/server"
+	"raftsim/internal/run/disk"
+	"raftsim/internal/run/stage"
 	"raftsim/network"
-	"raftsim/scenarios/stage"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // The kinds of messages of clients follow those of servers.

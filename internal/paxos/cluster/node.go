@@ -11,15 +11,15 @@ import (
 	"raftsim/internal/paxos/epaxos"
 	"raftsim/internal/paxos/sdpaxos"
 	"raftsim/internal/paxos/server"
+	"raftsim/internal/run/disk"
 	"raftsim/internal/run/eventtext"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/localclock"
+	"raftsim/internal/run/stage"
 	"raftsim/network"
 	"raftsim/raft/client"
 	"raftsim/raft/vfs"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // node is one machine with its server.

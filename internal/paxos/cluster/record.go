@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/paxos"
 	"raftsim/internal/paxos/sdpaxos"
 	"raftsim/internal/run/kind"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

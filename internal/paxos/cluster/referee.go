@@ -8,7 +8,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/paxos"
 	"raftsim/internal/run/kind"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

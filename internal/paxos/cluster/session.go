@@ -4,10 +4,10 @@ import (
 	"fmt"
 
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/cores/watch"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/stage"
 	"raftsim/raft/statemachine"
-	"raftsim/scenarios/stage"
-	"raftsim/scenarios/watch"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )

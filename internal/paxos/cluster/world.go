@@ -10,12 +10,12 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/paxos"
+	"raftsim/internal/run/stage"
 	"raftsim/raft/client"
-	"raftsim/scenarios/stage"
-	"raftsim/scenarios/watch"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

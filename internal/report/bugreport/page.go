@@ -13,8 +13,8 @@ import (
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/machinecopy"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/explain"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/explain"
 	"raftsim/scenarios/record"
 )
 

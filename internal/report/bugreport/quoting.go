@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftsim/internal/report/sentences"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )

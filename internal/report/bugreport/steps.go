@@ -8,7 +8,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/run/kind"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )

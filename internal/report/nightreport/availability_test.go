@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/store"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 func TestAvailability(t *testing.T) {

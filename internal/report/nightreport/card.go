@@ -7,9 +7,9 @@ import (
 
 	"raftsim/internal/check/names"
 	"raftsim/internal/store"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 

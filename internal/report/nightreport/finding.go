@@ -8,8 +8,8 @@ import (
 	"raftsim/internal/check/names"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/store"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // Finding is a finding and its state in the night.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // markdownLimit leaves room in the summary of a job. GitHub refuses one of more than 1 MiB.

@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/store"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // Outline is a report in words. Each of its strings is one printable line.

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
 

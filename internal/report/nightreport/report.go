@@ -19,8 +19,8 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/store"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // Report has the facts about the last night of a history.

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/check/names"
 	"raftsim/internal/report/summary"
 	"raftsim/internal/store"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // Summary returns the report for a terminal, without the next command and the verdict. A verbose one follows the cards of

@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/store"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // shortText returns the report for a terminal as one line. Its commands have only their first word.

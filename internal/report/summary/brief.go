@@ -7,7 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -4,7 +4,7 @@ package eventtext
 import (
 	"fmt"
 
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -17,8 +17,8 @@ import (
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/shrink"
 )
 
 const (

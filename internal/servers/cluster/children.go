@@ -15,8 +15,8 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/nemesis"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

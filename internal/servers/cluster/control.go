@@ -9,13 +9,13 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	runs "raftsim/internal/cores/world"
 	"raftsim/internal/report/summary"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/internal/store/plaindata"
 	"raftsim/scenarios"
-	"raftsim/scenarios/stage"
-	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

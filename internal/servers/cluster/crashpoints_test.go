@@ -10,8 +10,8 @@ import (
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/shrink"
 )
 
 // twoFiles returns a cluster of testdata/twofiles that permits one kind of crash.

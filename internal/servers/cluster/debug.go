@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
-	"raftsim/scenarios/stage"
-	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

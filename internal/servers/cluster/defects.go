@@ -4,10 +4,10 @@ import (
 	"debug/buildinfo"
 
 	"raftsim/checker"
+	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/program"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/defects"
-	runs "raftsim/scenarios/world"
 )
 
 // pointToDefects adds a note to each violation that looks like a listed defect of the servers' Raft library. The detail stays

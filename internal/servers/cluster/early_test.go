@@ -5,9 +5,9 @@ package cluster
 import (
 	"testing"
 
+	"raftsim/internal/run/disk"
 	"raftsim/scenarios"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // Campaigns draw early writes. A case with disk.torn = 1/2, as in all earlier seed files, has none.

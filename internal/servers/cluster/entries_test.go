@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"raftsim/internal/check/names"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // entries returns the known list that a campaign prints for a run.

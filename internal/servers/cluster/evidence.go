@@ -10,10 +10,10 @@ import (
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/requests"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -12,8 +12,8 @@ import (
 	"raftsim/internal/dev/conformance"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/shrink"
 )
 
 const restart = "crash-at n1 #0 = at 500ms for 100ms"

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"raftsim/internal/run/kind"
+	"raftsim/internal/tools/explain"
 	"raftsim/scenarios"
-	"raftsim/scenarios/explain"
 )
 
 // A judge that names only the wrong answer may mean any earlier one, so explain shows those.

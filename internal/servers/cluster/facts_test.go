@@ -12,8 +12,8 @@ import (
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/crash/logs"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

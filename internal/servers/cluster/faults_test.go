@@ -11,8 +11,8 @@ import (
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

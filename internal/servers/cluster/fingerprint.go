@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	runs "raftsim/internal/cores/world"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/fingerprint"
-	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

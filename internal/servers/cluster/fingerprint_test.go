@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"raftsim/checker"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 func TestTwoBugsWithOneIdentityGetTwoSeedFiles(t *testing.T) {

@@ -15,8 +15,8 @@ import (
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/engine/linux/system"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

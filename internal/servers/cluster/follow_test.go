@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"testing"
 
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/shrink"
 )
 
 // withPuts returns a fault and 30 writes, each with one sync.

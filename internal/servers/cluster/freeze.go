@@ -6,8 +6,8 @@ package cluster
 import (
 	"time"
 
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/nemesis"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

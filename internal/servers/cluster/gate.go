@@ -3,8 +3,8 @@ package cluster
 import (
 	"raftsim/faults"
 	"raftsim/internal/engine/linux/sockets"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/nemesis"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

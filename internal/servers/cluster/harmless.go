@@ -10,11 +10,11 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
+	runs "raftsim/internal/cores/world"
+	"raftsim/internal/run/disk"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/machinecopy"
-	runs "raftsim/scenarios/world"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // mostHarmlessTrials bounds the trials for each violation.

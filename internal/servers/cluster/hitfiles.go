@@ -17,9 +17,9 @@ import (
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/disk"
 	"raftsim/internal/servers/workload"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // hitFiles is what a server's machine remembers across its lives.

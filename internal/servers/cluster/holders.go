@@ -5,11 +5,11 @@ package cluster
 import (
 	"raftsim/faults"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/run/disk"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // followValues begins to look for the moment of that setup, if the run has its line.

@@ -11,8 +11,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
+	runs "raftsim/internal/cores/world"
 	"raftsim/internal/servers/nemesis"
-	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

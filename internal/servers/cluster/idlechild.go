@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 )
 
 // A server watches an idle helper with poll or SIGCHLD, and waits for a child's work in the same way. Only the result tells them apart.

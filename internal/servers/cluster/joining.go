@@ -10,8 +10,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

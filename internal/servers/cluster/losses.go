@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/disk"
 	"raftsim/internal/run/kind"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // lossEvent is the event of a disk.Loss.

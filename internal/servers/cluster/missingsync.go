@@ -23,9 +23,9 @@ import (
 	"raftsim/checker"
 	"raftsim/faults"
 	"raftsim/internal/check/names"
+	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/servers/workload"
-	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

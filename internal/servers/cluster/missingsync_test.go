@@ -16,10 +16,10 @@ import (
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/explain"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/explain"
-	"raftsim/scenarios/shrink"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -11,8 +11,8 @@ import (
 	"raftsim/checker"
 	"raftsim/faults"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/workload"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/shrink"
 )
 
 const operatorTable = `[[client]]

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"testing"
 
+	runs "raftsim/internal/cores/world"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/tools/explain"
 	"raftsim/scenarios"
-	"raftsim/scenarios/explain"
 	"raftsim/sim"
 )
 

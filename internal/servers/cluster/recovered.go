@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/run/kind"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

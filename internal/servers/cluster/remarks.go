@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
-	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

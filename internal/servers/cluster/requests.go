@@ -6,11 +6,11 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/engine/linux/system"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
-	"raftsim/scenarios/stage"
 )
 
 // installRequests gives a client its table, with the servers, the settings and the captured values of the run.

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/engine/linux/sockets"
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 )
 
 // shortfalls returns the sockets.Config.Shortfalls of a machine.

@@ -12,12 +12,12 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	runs "raftsim/internal/cores/world"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/scenarios/stage"
-	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

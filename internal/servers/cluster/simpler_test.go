@@ -9,7 +9,7 @@ import (
 
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/nemesis"
-	"raftsim/scenarios/shrink"
+	"raftsim/internal/tools/shrink"
 	"raftsim/sim"
 )
 

@@ -3,8 +3,8 @@ package cluster
 import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/machinecopy"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/requests"
-	"raftsim/scenarios/stage"
 )
 
 // copyServers returns the state of each server. It does not change the run.

@@ -10,9 +10,9 @@ import (
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
-	"raftsim/scenarios/stage"
 )
 
 // nearSnapshot says whether a crash of a process would meet a snapshot.

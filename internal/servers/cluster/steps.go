@@ -17,9 +17,9 @@ import (
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/requests"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

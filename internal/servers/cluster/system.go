@@ -12,15 +12,15 @@ import (
 	"time"
 
 	"raftsim/checker"
+	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/origin"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios"
-	"raftsim/scenarios/stage"
-	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

@@ -14,9 +14,9 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/tools/explain"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/explain"
-	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 

@@ -15,7 +15,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/native"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 )
 
 // threads is the native.ThreadWatcher of a life. Its times are those of diskTrouble.now.

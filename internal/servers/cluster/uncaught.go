@@ -8,7 +8,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/run/kind"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 )
 
 // suspectText is a part of a log that may have an uncaught exception. It waits for a timeout, because a runtime writes

@@ -10,7 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	runs "raftsim/scenarios/world"
+	runs "raftsim/internal/cores/world"
 	"raftsim/sim"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

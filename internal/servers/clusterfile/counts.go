@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/workload"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -12,8 +12,8 @@ import (
 	"unicode"
 
 	"raftsim/internal/engine/build"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/requests"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

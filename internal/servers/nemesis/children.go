@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/native"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

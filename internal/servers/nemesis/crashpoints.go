@@ -11,7 +11,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/engine/native"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

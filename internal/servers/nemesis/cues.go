@@ -14,8 +14,8 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/workload"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

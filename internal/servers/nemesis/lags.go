@@ -6,7 +6,7 @@ package nemesis
 import (
 	"fmt"
 
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/workload"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/engine/linux/files"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

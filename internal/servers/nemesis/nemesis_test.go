@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
+	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/seedflags"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
-	"raftsim/scenarios/stage"
-	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

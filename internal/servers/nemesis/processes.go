@@ -4,7 +4,7 @@ package nemesis
 // old id, and a machine that swaps ends no call. So a line of the case says what happens to each server. A run asks about it at the first need.
 
 import (
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

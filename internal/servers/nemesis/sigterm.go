@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

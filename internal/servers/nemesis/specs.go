@@ -10,9 +10,9 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/engine/linux/sockets"
 	"raftsim/internal/report/sentences"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/disk"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // Specs declares all lines of a case except settings. A case may name a fault that the system is not

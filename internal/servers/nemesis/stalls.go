@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/native"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -11,8 +11,8 @@ package nemesis
 
 import (
 	"raftsim/faults"
+	"raftsim/internal/run/disk"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 
 	"raftsim/internal/engine/linux/sockets"
 	"raftsim/internal/report/sentences"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -4,10 +4,10 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/run/disk"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/workload"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // terms carries out the lines "depose". A line begins at its time, or at the next election if it follows the line with the

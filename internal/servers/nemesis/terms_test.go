@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/workload"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

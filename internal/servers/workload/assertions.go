@@ -12,10 +12,10 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/names"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/run/kind"
-	"raftsim/scenarios/stage"
-	"raftsim/scenarios/world"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

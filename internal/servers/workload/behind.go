@@ -14,7 +14,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/run/kind"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/cores/world"
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/stage"
 	"raftsim/network"
-	"raftsim/scenarios/stage"
 	"raftsim/scenarios/workload"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

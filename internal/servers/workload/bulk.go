@@ -8,8 +8,8 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/requests"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

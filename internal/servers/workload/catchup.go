@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

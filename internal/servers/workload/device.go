@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/requests"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"raftsim/internal/check/evidence"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"raftsim/internal/engine/linux"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 )
 
 // inOperation returns the device of a client that has begun its first operation, at n1.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

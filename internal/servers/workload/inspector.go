@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"raftsim/internal/run/kind"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

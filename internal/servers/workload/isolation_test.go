@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/servers/requests"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/world"
 )
 
 // runnerOf compiles a cluster, and returns a function that runs a seed of one of its scenarios. The

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 )
 
 // responder is the server that a process has named for its current operation.

@@ -9,7 +9,7 @@ import (
 	"raftsim/checker/recorded"
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/leases"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

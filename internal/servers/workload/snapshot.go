@@ -5,8 +5,8 @@ import (
 
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/machinecopy"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/requests"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

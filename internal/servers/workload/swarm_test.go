@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/scenarios/stage"
-	"raftsim/scenarios/world"
+	"raftsim/internal/cores/world"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -9,7 +9,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/watches"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // BenchmarkStore measures all that a store adds to a campaign without findings: its start, one run, and one

@@ -12,10 +12,10 @@ import (
 	"raftsim/internal/report/summary"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/store"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/explain"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/explain"
-	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/store"
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/tools/campaign"
 )
 
 // Complete stores what the campaign does not make itself: cases for the findings that known entries hide and for

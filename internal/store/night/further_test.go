@@ -11,11 +11,11 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/crash/fingerprint"
 	"raftsim/internal/store"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

@@ -10,9 +10,9 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/crash/fingerprint"
 	"raftsim/internal/store"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 )
 
 func openShard(t *testing.T, cat *scenarios.Catalogue) *Shard {

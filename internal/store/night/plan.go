@@ -18,8 +18,8 @@ import (
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/store"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/world"
 	"raftsim/internal/store"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 

@@ -21,8 +21,8 @@ import (
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/store"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

@@ -13,9 +13,9 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/store"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 )
 
 // searchFor returns the configuration of a search for the finding of a replay.

@@ -9,8 +9,8 @@ import (
 	"raftsim/internal/report/faultname"
 	"raftsim/internal/report/summary"
 	"raftsim/internal/store"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 

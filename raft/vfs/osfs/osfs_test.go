@@ -12,9 +12,9 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/dev/vfstest"
 	"raftsim/raft/vfs"
 	"raftsim/raft/vfs/osfs"
-	"raftsim/raft/vfs/vfstest"
 )
 
 func TestConforms(t *testing.T) {

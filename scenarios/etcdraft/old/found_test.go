@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 // releases are those that the cases run with, oldest first. "etcdraft" is v3.7.0 in package etcdraft, with

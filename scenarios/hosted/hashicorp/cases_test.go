@@ -10,8 +10,8 @@ import (
 
 	"raftsim/internal/dev/pagetest"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/hosted"
 	"raftsim/sim"
 )

@@ -5,8 +5,8 @@ package files
 import (
 	"slices"
 
+	"raftsim/internal/run/disk"
 	"raftsim/raft/vfs"
-	"raftsim/sim/disk"
 )
 
 // Verb says what a Call has done.

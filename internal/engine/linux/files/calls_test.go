@@ -8,8 +8,8 @@ import (
 	"pgregory.net/rapid"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/disk"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // watched returns a machine whose calls all have different callers.

@@ -2,7 +2,7 @@ package files
 
 import (
 	"raftsim/internal/engine/linux"
-	"raftsim/sim/disk"
+	"raftsim/internal/run/disk"
 )
 
 // Read implements linux.Description.

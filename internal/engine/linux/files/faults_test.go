@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/disk"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 func equal[T comparable](t *testing.T, got, want T) {

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/disk"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 func TestWaitingLocks(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftsim/internal/engine/linux"
-	"raftsim/sim/disk"
+	"raftsim/internal/run/disk"
 )
 
 // inode is a file, a directory, a symbolic link or a socket file.

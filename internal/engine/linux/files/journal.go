@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/run/disk"
 	"raftsim/raft/vfs"
-	"raftsim/sim/disk"
 )
 
 // slot is a name in a directory, whether a file has it or not. The zero value is no slot.

@@ -10,8 +10,8 @@ import (
 
 	"raftsim/internal/dev/fixedseed"
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/disk"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // watch returns the last loss of each name from now on.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/disk"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 type fataler interface {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/linux"
-	"raftsim/sim/disk"
+	"raftsim/internal/run/disk"
 )
 
 // Mirror is memory that shows a file. It begins empty.

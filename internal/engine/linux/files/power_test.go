@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/disk"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // outcomes returns what power losses leave after a script, under all choices for names and many for bytes.

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/linux"
-	"raftsim/sim/disk"
+	"raftsim/internal/run/disk"
 )
 
 // fileCopy is a copy of a file without its holes.

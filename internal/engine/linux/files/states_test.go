@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/disk"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // state has the content of each path. That of a directory ends with a slash.

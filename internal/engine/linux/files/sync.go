@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/disk"
 	"raftsim/raft/vfs"
-	"raftsim/sim/disk"
 )
 
 // syncing is a sync under way.

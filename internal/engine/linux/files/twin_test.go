@@ -11,8 +11,8 @@ import (
 	"raftsim/internal/dev/fixedseed"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/disk"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // TestHolesAreZeros compares a file with plain copies of it, while writes fill holes that syncs under way span.

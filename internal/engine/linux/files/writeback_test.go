@@ -12,8 +12,8 @@ import (
 	"raftsim/internal/dev/fixedseed"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/disk"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // example is a script such as "write a 100 10; fsync a", and a state as state.String writes it. A write has an offset

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/stage"
 	"raftsim/network"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

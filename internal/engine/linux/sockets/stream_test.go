@@ -10,8 +10,8 @@ import (
 	"raftsim/internal/dev/fixedseed"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/stage"
 	"raftsim/network"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

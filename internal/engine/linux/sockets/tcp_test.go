@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/stage"
 	"raftsim/network"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 

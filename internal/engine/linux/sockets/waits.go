@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
-	"raftsim/scenarios/stage"
+	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

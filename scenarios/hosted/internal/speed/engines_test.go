@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/hosted"
 	"raftsim/scenarios/hosted/build"
 	"raftsim/scenarios/hosted/internal/machinecode"
