@@ -32,11 +32,6 @@ func (e *Engine) Effect(slot uint32) (sim.Disturbance, bool) {
 	return e.effects[slot].of, e.effects[slot].active
 }
 
-// Spell is the former name of Effect.
-//
-// Deprecated: use Effect.
-func (e *Engine) Spell(slot uint32) (sim.Disturbance, bool) { return e.Effect(slot) }
-
 // HealAll ends every effect and disarms every aim, because the fault window closes. Clocks keep the
 // error that they had from the start, and the membership stays as it is. A disk that stalls goes on
 // stalling for the rest of its time, which is at most the grace period.

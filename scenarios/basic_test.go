@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/contract"
 	"raftsim/raft"
 	"raftsim/raft/server"
 )
@@ -82,7 +82,7 @@ func TestWithoutAbilities(t *testing.T) {
 		t.Errorf("scenarios %s", got)
 	}
 	r := NewRunner(cat)
-	var untried world.Untried
+	var untried contract.Untried
 	for _, name := range cat.Names(false) {
 		for seed := uint64(1); seed <= few(10, 4); seed++ {
 			c, err := cat.Case(name, seed)
@@ -97,7 +97,7 @@ func TestWithoutAbilities(t *testing.T) {
 			untried |= res.Untried
 		}
 	}
-	want := world.UntriedReadIndex | world.UntriedTransfers | world.UntriedSnapshots | world.UntriedChanges
+	want := contract.UntriedReadIndex | contract.UntriedTransfers | contract.UntriedSnapshots | contract.UntriedChanges
 	if untried&want != want {
 		t.Errorf("left out: %v, want at least %v", untried.Names(), want.Names())
 	}

@@ -9,6 +9,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/counters"
 	"raftsim/sim"
 )
 
@@ -311,7 +312,7 @@ func TestEquivalentCuts(t *testing.T) {
 		{"blackout #0 = at 600ms for 400ms side n2", []string{"power-at n2 #0 = at 600ms for 400ms"}},
 		{"aim-power #0 = at 599.999999ms for 400ms leader", []string{"power-at n1 #0 = at 600ms for 400ms"}},
 	} {
-		run := func(lines ...string) (world.Counts, uint64) {
+		run := func(lines ...string) (counters.Counts, uint64) {
 			res, err := r.Run(calmCase(t, cat, nil, lines...), RunOptions{CheckOnce: true})
 			if err != nil {
 				t.Fatal(err)

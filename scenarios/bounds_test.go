@@ -63,7 +63,7 @@ func TestOptionsStayWithinTheBoundsOfRaft(t *testing.T) {
 	accepted(t, builtin(t), func(key string, cases []*Case) {
 		for _, c := range cases {
 			tried++
-			made := c.config(workload.KV{})
+			made := coreConfigOf(c)
 			made.Server.Raft = made.Raft
 			made.Server.Raft.ID = 1
 			disk := new(vfs.Mem)

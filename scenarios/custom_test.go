@@ -10,7 +10,6 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/client"
@@ -224,7 +223,7 @@ func TestOwnReads(t *testing.T) {
 			t.Fatal(err)
 		}
 		runner := scenarios.NewRunner(cat)
-		var sum world.Counts
+		answered := map[client.ReadKind]uint64{}
 		refused := 0
 		for seed := uint64(1); seed <= 12; seed++ {
 			c, err := cat.Case("counter", seed)
@@ -236,7 +235,9 @@ func TestOwnReads(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			sum.Add(&r.Counts)
+			for read, n := range r.Counts.ReadsBy {
+				answered[client.ReadKind(read)] += n
+			}
 			if !hasty && r.Verdict != scenarios.Pass {
 				t.Errorf("seed %d: %v %v", seed, r.Verdict, r.Violations)
 			}
@@ -249,7 +250,7 @@ func TestOwnReads(t *testing.T) {
 			}
 		}
 		for read := client.ReadLog; read <= client.ReadSequential; read++ {
-			if sum.ReadsBy[read] == 0 {
+			if answered[read] == 0 {
 				t.Errorf("no operation was answered by way of %v", read)
 			}
 		}

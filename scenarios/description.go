@@ -41,7 +41,7 @@ type Description struct {
 	Simpler func(c *Case, fault sim.Disturbance, struck sim.Time) []sim.Disturbance
 	// ListsOperations is true if its clients support workload.Pace.Listed and RecordCalm.
 	ListsOperations bool
-	// Meters is true if its world calls world.Config.Meter. If not, a meter gets nothing.
+	// Meters is true if its world calls contract.Config.Meter. If not, a meter gets nothing.
 	Meters bool
 	// Records is true if its world writes its own events to stage.Run.Events. If not, the lines that it
 	// tells a narrator become events.

@@ -43,6 +43,6 @@
 //
 // A scenario may run another protocol in place of Raft ([Protocol]). The protocol says which
 // options it takes, and all others must have their defaults. It has a vocabulary of its own, and a
-// [World] that runs a world.Config. As a [Describer] it tells the tools its rules and options, and
+// [World] that runs a [Task]. As a [Describer] it tells the tools its rules and options, and
 // what its runs can do. The scenario "register" is an example.
 package scenarios

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/sim"
 )
 
@@ -16,12 +16,12 @@ const stepsExplained = 1000
 // judgeLength reports a violation if a run reached its limit of steps with far more steps than its
 // operations, attempts and heartbeats explain. Its processes then keep each other busy. Any other
 // run at the limit was only too long.
-func judgeLength(o *world.Outcome, c *world.Config) {
+func judgeLength(o *contract.Outcome, heartbeat, attempt time.Duration) {
 	if o.Unfinished == nil || o.Unfinished.Bound != sim.BoundSteps {
 		return
 	}
-	interval := max(c.Raft.HeartbeatInterval, time.Millisecond)
-	if attempt := c.Client.AttemptTimeout; attempt > 0 {
+	interval := max(heartbeat, time.Millisecond)
+	if attempt > 0 {
 		interval = min(interval, attempt)
 	}
 	beats := uint64(time.Duration(o.End) / interval)
@@ -36,7 +36,7 @@ func judgeLength(o *world.Outcome, c *world.Config) {
 }
 
 // tooLong says why a run ended early, and which option to change.
-func tooLong(o *world.Outcome, whole time.Duration) string {
+func tooLong(o *contract.Outcome, whole time.Duration) string {
 	text := fmt.Sprintf("the run ended at %v of %v of virtual time: ", sim.Time(time.Duration(o.End).Round(time.Millisecond)), sim.Time(whole))
 	if o.Unfinished.Bound != sim.BoundSteps {
 		return text + fmt.Sprintf("it has more than %d %s. Use a shorter run.window", o.Unfinished.Limit, o.Unfinished.Bound)

@@ -6,10 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
-	"raftsim/raft"
-	"raftsim/raft/client"
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
@@ -53,11 +52,11 @@ func TestRunThatIsOnlyBusy(t *testing.T) {
 		attempt    time.Duration
 		want       bool
 	}{{10, time.Second, true}, {2000, time.Second, false}, {10, time.Microsecond, false}} {
-		o := &world.Outcome{
-			Steps: 2_000_000, End: sim.Time(10 * time.Second), Counts: world.Counts{Operations: workload.Operations{Invoked: tc.operations}},
+		o := &contract.Outcome{
+			Steps: 2_000_000, End: sim.Time(10 * time.Second), Counts: counters.Counts{Operations: workload.Operations{Invoked: tc.operations}},
 			Unfinished: &sim.BoundError{Bound: sim.BoundSteps, Limit: 2_000_000, At: sim.Time(10 * time.Second)},
 		}
-		judgeLength(o, &world.Config{Raft: raft.Config{HeartbeatInterval: 50 * time.Millisecond}, Client: client.Config{AttemptTimeout: tc.attempt}})
+		judgeLength(o, 50*time.Millisecond, tc.attempt)
 		res, err := newResult(o, time.Minute)
 		if err != nil || (res.Signature == "BOUND/steps-per-run") != tc.want || res.Unfinished == tc.want {
 			t.Errorf("%d operations: %v %q %q, %v", tc.operations, res.Verdict, res.Signature, res.Undecided, err)
@@ -67,7 +66,7 @@ func TestRunThatIsOnlyBusy(t *testing.T) {
 
 // If a run exceeds a limit of memory, the report names the option that makes it shorter.
 func TestRunThatHasTooMuch(t *testing.T) {
-	o := &world.Outcome{End: sim.Time(time.Hour), Unfinished: &sim.BoundError{Bound: "subjects of one kind", Limit: 7}}
+	o := &contract.Outcome{End: sim.Time(time.Hour), Unfinished: &sim.BoundError{Bound: "subjects of one kind", Limit: 7}}
 	res, err := newResult(o, 10*time.Hour)
 	want := "the run ended at 1h0m0s of 10h0m0s of virtual time: it has more than 7 subjects of one kind. Use a shorter run.window"
 	if err != nil || res.Verdict != Inconclusive || res.Undecided != want {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/cores/world"
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/front"
@@ -48,7 +49,7 @@ func TestEverySettingHasAnOption(t *testing.T) {
 		}
 	}
 	for _, change := range changedOptions(t) {
-		base, other := (&Case{Options: Defaults()}).config(workload.KV{}), (&Case{Options: change}).config(workload.KV{})
+		base, other := coreConfigOf(&Case{Options: Defaults()}), coreConfigOf(&Case{Options: change})
 		note(base, other)
 		note(base.Raft, other.Raft)
 		note(base.Server, other.Server)
@@ -145,7 +146,7 @@ func TestEveryLimitIsDrawn(t *testing.T) {
 	for seed := range uint64(1000) {
 		for _, scenario := range []string{"limits", "harsh"} {
 			c := mustCase(t, cat, scenario, seed)
-			made := c.config(workload.KV{})
+			made := coreConfigOf(c)
 			note(made.Raft)
 			note(made.Server)
 			note(made.Client)
@@ -253,3 +254,5 @@ func TestEarlyEndWaitsForAReadDuringRecovery(t *testing.T) {
 		t.Errorf("%v, %v", res.Violations, err)
 	}
 }
+
+func coreConfigOf(c *Case) world.Config { return c.coreConfig(c.config(), workload.KV{}) }

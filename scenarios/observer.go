@@ -1,7 +1,7 @@
 package scenarios
 
 import (
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/sim"
 )
 
@@ -26,7 +26,7 @@ func (c *Catalogue) Observed(o RunObserver) *Catalogue {
 
 // Supervisor gets the result so far of a failing run of real servers, before the further runs that look for its cause. It must
 // be safe for concurrent use.
-type Supervisor func(*Case, *Result) world.Trials
+type Supervisor func(*Case, *Result) contract.Trials
 
 // Supervised returns a catalogue with the same scenarios, whose runs have s as their only supervisor.
 func (c *Catalogue) Supervised(s Supervisor) *Catalogue {

@@ -14,7 +14,6 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/dev/fixedseed"
 	"raftsim/internal/dev/testlevel"
-	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
 
@@ -397,7 +396,7 @@ func TestLongWindowsHaveSnapshots(t *testing.T) {
 		want    uint64
 	}{{time.Minute, 0, 0}, {time.Minute, 500, 500}, {time.Hour, 0, longLogSnapshot}, {time.Hour, 1_000_000, 1_000_000}} {
 		c.Options.Run.Window, c.Options.Cluster.SnapshotEntries = tc.window, tc.entries
-		if got := c.config(workload.KV{}).Server.SnapshotEntries; got != tc.want {
+		if got := coreConfigOf(c).Server.SnapshotEntries; got != tc.want {
 			t.Errorf("run.window=%v, cluster.snapshot_entries=%d: a snapshot every %d entries, want %d", tc.window, tc.entries, got, tc.want)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/disk"
 	"raftsim/network"
 	"raftsim/raft"
@@ -14,8 +15,40 @@ import (
 	"raftsim/sim"
 )
 
-// config translates a case into the configuration of the world.
-func (c *Case) config(app workload.Application) world.Config {
+// config translates the options that all systems have.
+func (c *Case) config() contract.Config {
+	o := &c.Options
+	liveness := time.Duration(o.Run.LivenessTimeouts) * o.Cluster.ElectionTimeout
+	return contract.Config{
+		Servers: o.Cluster.Nodes, Plan: c.plan(), Grace: o.Cluster.ElectionTimeout,
+		AttemptTimeout: o.Workload.AttemptTimeout, OperationTimeout: o.Workload.OperationTimeout,
+		Pace: workload.Pace{Listed: c.ListedOperations, Interval: o.Workload.Interval, Pause: o.Workload.Pause, Walk: o.Cluster.ElectionTimeout / 2, MaxCommand: o.maxCommand(), SessionTTL: o.Cluster.SessionTTL},
+		Network: network.Config{
+			Delay: o.Network.Delay, Spread: o.Network.Spread, Sites: o.sites(), FIFO: o.Network.FIFO, Hold: o.Network.Hold,
+			Bandwidth: o.Network.Bandwidth, Queue: o.Network.Queue, Policy: network.Policy(slices.Index(network.PolicyNames(), o.Network.QueuePolicy)),
+		},
+		Noise: network.Noise{
+			Lost: o.Network.Lost, Doubled: o.Network.Doubled, Late: o.Network.Late,
+			Delay:        network.Delays{Shape: o.Network.LateShape, Mean: o.Network.LateMean},
+			DoubledDelay: network.Delays{Shape: network.Exponential, Mean: o.Network.DoubledDelay},
+			Corrupt:      o.Network.Corrupt,
+			LostKinds:    o.kindSet(o.Network.LostKinds), DoubledKinds: o.kindSet(o.Network.DoubledKinds), LateKinds: o.kindSet(o.Network.LateKinds),
+		},
+		Disk:   disk.Options{SyncLatency: o.Disk.SyncLatency, SyncPerByte: o.Disk.SyncPerByte, LyingSync: o.Disk.LyingSync, SectorSize: o.Disk.SectorSize},
+		Torn:   o.Disk.Torn,
+		Slow:   contract.SlowSync{Chance: o.Disk.Slow, Min: o.Disk.SlowMin, Max: o.Disk.SlowMax},
+		Fails:  o.Disk.Fails,
+		Full:   contract.DiskFull{Chance: o.Disk.Full, Bytes: o.Disk.FullBytes, Min: o.Disk.FullMin, Max: o.Disk.FullMax},
+		Faults: o.Faults,
+		Window: o.Run.Window, Liveness: liveness, EarlyEnd: o.Run.EarlyEnd, Absent: o.Run.Absent, Runtime: o.Run.Runtime, Revision: o.Run.Revision,
+		Noisy: c.Base.Noisy, Seed: c.Base.Seed, Masks: c.Masks, Overrides: c.Overrides, Behaviour: c.Behaviour(),
+		Bounds: sim.Bounds{Steps: o.Run.MaxSteps, InstantSteps: o.Run.MaxInstantSteps},
+		Budget: o.Run.SearchSteps,
+	}
+}
+
+// coreConfig adds the options of Raft cores.
+func (c *Case) coreConfig(shared contract.Config, app workload.Application) world.Config {
 	o := &c.Options
 	var plan []world.Membership
 	for _, text := range o.Cluster.Memberships {
@@ -25,9 +58,9 @@ func (c *Case) config(app workload.Application) world.Config {
 		}
 		plan = append(plan, m)
 	}
-	liveness := time.Duration(o.Run.LivenessTimeouts) * o.Cluster.ElectionTimeout
 	return world.Config{
-		Servers: o.Cluster.Nodes, InitialLeader: uint64(o.Cluster.InitialLeader), Forward: o.Cluster.Forward, Jitter: o.Cluster.Jitter,
+		Config:        shared,
+		InitialLeader: uint64(o.Cluster.InitialLeader), Forward: o.Cluster.Forward, Jitter: o.Cluster.Jitter,
 		Raft: raft.Config{
 			ElectionTimeout: o.Cluster.ElectionTimeout, HeartbeatInterval: o.Cluster.HeartbeatInterval,
 			DisablePreVote: !o.Cluster.PreVote, DisableCheckQuorum: !o.Cluster.CheckQuorum,
@@ -50,33 +83,10 @@ func (c *Case) config(app workload.Application) world.Config {
 		},
 		Routing:     o.routing(),
 		Application: app,
-		Plan:        c.plan(),
 		Client: client.Config{
-			AttemptTimeout: o.Workload.AttemptTimeout, OperationTimeout: o.Workload.OperationTimeout, Sticky: o.Workload.Sticky,
+			AttemptTimeout: shared.AttemptTimeout, OperationTimeout: shared.OperationTimeout, Sticky: o.Workload.Sticky,
 			Window: o.Workload.Window, Monotonic: o.Workload.Monotonic, Spread: o.Workload.Spread, Ways: o.Workload.Ways,
 			GiveUpDropped: o.Workload.GiveUpDropped, RetryDelay: o.Workload.RetryDelay, MaxRedirects: o.Workload.MaxRedirects,
 		},
-		Pace: workload.Pace{Listed: c.ListedOperations, Interval: o.Workload.Interval, Pause: o.Workload.Pause, Walk: o.Cluster.ElectionTimeout / 2, MaxCommand: o.maxCommand(), SessionTTL: o.Cluster.SessionTTL},
-		Network: network.Config{
-			Delay: o.Network.Delay, Spread: o.Network.Spread, Sites: o.sites(), FIFO: o.Network.FIFO, Hold: o.Network.Hold,
-			Bandwidth: o.Network.Bandwidth, Queue: o.Network.Queue, Policy: network.Policy(slices.Index(network.PolicyNames(), o.Network.QueuePolicy)),
-		},
-		Noise: network.Noise{
-			Lost: o.Network.Lost, Doubled: o.Network.Doubled, Late: o.Network.Late,
-			Delay:        network.Delays{Shape: o.Network.LateShape, Mean: o.Network.LateMean},
-			DoubledDelay: network.Delays{Shape: network.Exponential, Mean: o.Network.DoubledDelay},
-			Corrupt:      o.Network.Corrupt,
-			LostKinds:    o.kindSet(o.Network.LostKinds), DoubledKinds: o.kindSet(o.Network.DoubledKinds), LateKinds: o.kindSet(o.Network.LateKinds),
-		},
-		Disk:   disk.Options{SyncLatency: o.Disk.SyncLatency, SyncPerByte: o.Disk.SyncPerByte, LyingSync: o.Disk.LyingSync, SectorSize: o.Disk.SectorSize},
-		Torn:   o.Disk.Torn,
-		Slow:   world.SlowSync{Chance: o.Disk.Slow, Min: o.Disk.SlowMin, Max: o.Disk.SlowMax},
-		Fails:  o.Disk.Fails,
-		Full:   world.DiskFull{Chance: o.Disk.Full, Bytes: o.Disk.FullBytes, Min: o.Disk.FullMin, Max: o.Disk.FullMax},
-		Faults: o.Faults,
-		Window: o.Run.Window, Liveness: liveness, EarlyEnd: o.Run.EarlyEnd, Absent: o.Run.Absent, Runtime: o.Run.Runtime, Revision: o.Run.Revision,
-		Noisy: c.Base.Noisy, Seed: c.Base.Seed, Masks: c.Masks, Overrides: c.Overrides, Behaviour: c.Behaviour(),
-		Bounds: sim.Bounds{Steps: o.Run.MaxSteps, InstantSteps: o.Run.MaxInstantSteps},
-		Budget: o.Run.SearchSteps,
 	}
 }

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/contract"
 	"raftsim/raft/client"
 	"raftsim/sim"
 )
@@ -17,7 +17,7 @@ type load struct {
 }
 
 func (l *load) Ended(client.Counters) {}
-func (l *load) Operation(o world.Metered) {
+func (l *load) Operation(o contract.Metered) {
 	if o.To <= l.until {
 		if l.offered++; !o.Unknown {
 			l.answered++

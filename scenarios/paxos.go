@@ -2,9 +2,10 @@ package scenarios
 
 import (
 	"raftsim/faults"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/paxos"
 	"raftsim/internal/paxos/cluster"
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
@@ -86,7 +87,15 @@ func (paxosProtocol) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *O
 }
 
 // Counters implements Protocol.
-func (p paxosProtocol) Counters() []world.OwnCount { return cluster.Counters(p.Protocol) }
+func (p paxosProtocol) Counters() []counters.OwnCount { return cluster.Counters(p.Protocol) }
 
 // NewWorld implements Protocol.
-func (p paxosProtocol) NewWorld() World { return cluster.NewWorld(p.Protocol) }
+func (p paxosProtocol) NewWorld() World { return paxosWorld{cluster.NewWorld(p.Protocol)} }
+
+// paxosWorld translates tasks for cluster.World.
+type paxosWorld struct{ *cluster.World }
+
+// Run implements World.
+func (w paxosWorld) Run(v *sim.Vocabulary, t Task) (*contract.Outcome, error) {
+	return w.World.Run(v, t.Cores())
+}

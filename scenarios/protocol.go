@@ -5,6 +5,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/sim"
 )
 
@@ -24,7 +26,7 @@ type Protocol interface {
 	CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *Options) error
 	// Counters returns the protocol's own counters, as in Outcome.Own and all zero, for the list of
 	// counters.
-	Counters() []world.OwnCount
+	Counters() []counters.OwnCount
 	// NewWorld returns a world that runs cases, one at a time, and reuses its memory.
 	NewWorld() World
 }
@@ -48,13 +50,32 @@ type Builder interface {
 	Build() string
 }
 
-// World runs cases. world.World does so for Raft. Other worlds ignore the fields of the
-// configuration that only Raft has, and pass world.Config.Setup on to their stage.Run.
+// Task is one run that a World must make.
+type Task struct {
+	contract.Config
+
+	source   *Case
+	scenario *Scenario
+	asked    RunOptions
+}
+
+// Cores adds the options of Raft cores to the configuration. Paxos and the register also use some of them.
+func (t Task) Cores() world.Config {
+	s := t.scenario
+	c := t.source.coreConfig(t.Config, s.application())
+	c.NewCore, c.Watch = s.NewCore, t.asked.Watch
+	if s.Abilities != nil {
+		c.Abilities = new(s.Abilities.Promising(t.asked.Promises...))
+	}
+	return c
+}
+
+// World runs cases. It passes contract.Config.Setup on to its stage.Run.
 type World interface {
 	// Run runs one case. It returns an error if the configuration cannot be run. Failures of the
 	// system under test are in the outcome. Outcome.Own has the protocol's own counters. If it is
 	// set, the counters of Raft have no meaning.
-	Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error)
+	Run(v *sim.Vocabulary, t Task) (*contract.Outcome, error)
 }
 
 // Wording is a World that knows more about a disturbance after a run than sim.Spec.Words can, such as

@@ -1,11 +1,11 @@
 package scenarios
 
 import (
-	"cmp"
-
 	"raftsim/checker"
 	"raftsim/internal/cores/watch"
 	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
@@ -38,8 +38,8 @@ func (p raftProtocol) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *
 	return world.CheckDisturbance(v, p.scenario.application(), d, o.Cluster.Nodes+o.Cluster.Spares, o.Routing.fronts(), c.plan())
 }
 
-// Counters implements Protocol. Those of Raft are in world.Counts.
-func (raftProtocol) Counters() []world.OwnCount { return nil }
+// Counters implements Protocol. Those of Raft are in counters.Counts.
+func (raftProtocol) Counters() []counters.OwnCount { return nil }
 
 // NewWorld implements Protocol.
 func (p raftProtocol) NewWorld() World { return p.worldIn(new(world.World)) }
@@ -47,19 +47,19 @@ func (p raftProtocol) NewWorld() World { return p.worldIn(new(world.World)) }
 // worldIn returns a world that runs its cases in w. All Raft scenarios of a runner share one, because
 // it takes much memory.
 func (p raftProtocol) worldIn(w *world.World) *raftWorld {
-	return &raftWorld{p.scenario, w, workload.Guard(p.scenario.application()).NewSession()}
+	return &raftWorld{w, workload.Guard(p.scenario.application()).NewSession()}
 }
 
-// raftWorld adds the cores and the session of a scenario to each configuration.
+// raftWorld adds the session of a scenario to each configuration.
 type raftWorld struct {
-	scenario *Scenario
-	world    *world.World
-	session  workload.Session
+	world   *world.World
+	session workload.Session
 }
 
 // Run implements World.
-func (r *raftWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
-	c.NewCore, c.Abilities, c.Session = r.scenario.NewCore, cmp.Or(c.Abilities, r.scenario.Abilities), r.session
+func (r *raftWorld) Run(v *sim.Vocabulary, t Task) (*contract.Outcome, error) {
+	c := t.Cores()
+	c.Session = r.session
 	o, err := r.world.Run(v, c)
 	if err == nil && c.Watch != (watch.Selection{}) {
 		o.Exemptions.Add(checker.ExemptSelectedJudges)

@@ -144,13 +144,13 @@ type toldEvents struct {
 	whole  bool // Event is called, so the lines of Tell say nothing new
 }
 
-// Event implements watch.EventNarrator.
+// Event implements contract.EventNarrator.
 func (t *toldEvents) Event(_ sim.Time, proc sim.ProcID, text []byte) {
 	t.whole = true
 	t.events.Add(proc, kind.Told, string(text))
 }
 
-// Tell implements world.Narrator. A line has the time, the process and its action. Any other line is about
+// Tell implements contract.Narrator. A line has the time, the process and its action. Any other line is about
 // the run as a whole.
 func (t *toldEvents) Tell(line []byte) {
 	text := strings.TrimSpace(string(line))

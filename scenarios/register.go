@@ -5,8 +5,9 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/register"
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/raft"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
@@ -76,7 +77,7 @@ func (registerProtocol) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o
 }
 
 // Counters implements Protocol.
-func (registerProtocol) Counters() []world.OwnCount { return ownCounts(new(register.Counts)) }
+func (registerProtocol) Counters() []counters.OwnCount { return ownCounts(new(register.Counts)) }
 
 // NewWorld implements Protocol.
 func (registerProtocol) NewWorld() World { return new(registerWorld) }
@@ -88,7 +89,8 @@ type registerWorld struct{ world register.World }
 func (r *registerWorld) Accounts() []checker.Account { return workload.AccountsOf(r.world.History()) }
 
 // Run implements World.
-func (r *registerWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (r *registerWorld) Run(v *sim.Vocabulary, t Task) (*contract.Outcome, error) {
+	c := t.Cores()
 	o, err := r.world.RunOn(v, register.Config{
 		Servers: c.Servers, Clients: c.Plan.Clients, Keys: c.Plan.Keys, Hot: c.Plan.Hot, Interval: c.Pace.Interval, Pause: c.Pace.Pause,
 		Listed: c.Pace.Listed, RecordCalm: c.Pace.RecordCalm,
@@ -98,7 +100,7 @@ func (r *registerWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, 
 	if err != nil {
 		return nil, err
 	}
-	out := &world.Outcome{
+	out := &contract.Outcome{
 		Digest: o.Digest, Steps: o.Steps, End: o.End, Unfinished: o.Unfinished, Judgement: workload.JudgementOf(o.Report),
 		Counts: registerCounts(&o.Counts), Own: ownCounts(&o.Counts), Fates: o.Fates, Recorded: o.Recorded, Hits: o.Hits,
 	}
@@ -108,15 +110,15 @@ func (r *registerWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, 
 	return out, nil
 }
 
-func ownCounts(c *register.Counts) (own []world.OwnCount) {
+func ownCounts(c *register.Counts) (own []counters.OwnCount) {
 	for _, n := range c.Numbers() {
-		own = append(own, world.OwnCount(n))
+		own = append(own, counters.OwnCount(n))
 	}
 	return own
 }
 
-func registerCounts(c *register.Counts) world.Counts {
-	return world.Counts{
+func registerCounts(c *register.Counts) counters.Counts {
+	return counters.Counts{
 		Crashes: c.Crashes, PowerLosses: c.PowerLosses, Restarts: c.Restarts, Panics: c.Panics, Halts: c.Halts,
 		Delayed: c.Delayed, Absences: c.Absences, Network: c.Network, Faults: c.Faults, Disk: c.Disk,
 		Operations: workload.Operations{Invoked: c.Invoked, Completed: c.Completed, Abandoned: c.Abandoned},

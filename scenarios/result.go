@@ -7,8 +7,9 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/crash/fingerprint"
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/raft/client"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
@@ -76,13 +77,13 @@ type Result struct {
 	Steps    uint64
 	Virtual  sim.Time
 	Stages   workload.Stages
-	Counts   world.Counts
-	Own      []world.OwnCount // counters of a protocol other than Raft
-	Fates    [256]sim.Count   // by purpose
+	Counts   counters.Counts
+	Own      []counters.OwnCount // counters of a protocol other than Raft
+	Fates    [256]sim.Count      // by purpose
 	Recorded []sim.Disturbance
-	Hits     []uint32      // by override of the case; 0: the override found no subject
-	Untried  world.Untried // left out because the consensus core cannot do it
-	Output   []byte        // of Go tests, if the command wants it
+	Hits     []uint32         // by override of the case; 0: the override found no subject
+	Untried  contract.Untried // left out because the consensus core cannot do it
+	Output   []byte           // of Go tests, if the command wants it
 	// Evidence says what a run of real servers or of Go tests has tested.
 	Evidence evidence.Counts
 	// Logged has the templates of log lines of real servers, one on each line.
@@ -143,7 +144,7 @@ type BrokenError struct{ Problem string }
 
 func (e *BrokenError) Error() string { return "the harness is broken: " + e.Problem }
 
-func newResult(o *world.Outcome, whole time.Duration) (*Result, error) {
+func newResult(o *contract.Outcome, whole time.Duration) (*Result, error) {
 	if o.Broken != "" {
 		return nil, &BrokenError{o.Broken}
 	}

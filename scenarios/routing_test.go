@@ -9,6 +9,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/counters"
 	"raftsim/raft/client"
 	"raftsim/sim"
 )
@@ -57,7 +58,7 @@ func TestEveryWayIsTaken(t *testing.T) {
 	// the leader or in the session, are repeated by another way, arrive twice, or follow a command
 	// that was given up.
 	sessions := []string{"sequential_waited", "reordered", "held_back", "detours", "repeats", "gaps_given_up"}
-	var sum world.Counts
+	var sum counters.Counts
 	var missing []string
 	for seed := uint64(1); seed <= 400; seed++ {
 		c := mustRun(t, r, shortCase(t, cat, "mixed", seed)).Counts

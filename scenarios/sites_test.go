@@ -4,14 +4,14 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/raft/client"
 )
 
 // fastest is a meter that keeps the shortest operation of each client.
 type fastest map[uint64]time.Duration
 
-func (f fastest) Operation(o world.Metered) {
+func (f fastest) Operation(o contract.Metered) {
 	if took := o.To.Sub(o.From); f[o.Client] == 0 || took < f[o.Client] {
 		f[o.Client] = took
 	}

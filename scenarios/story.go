@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/counters"
 	"raftsim/sim"
 )
 
@@ -40,7 +40,7 @@ const (
 type Story struct {
 	Text       string // for people; the first line is the Doc of the scenario
 	Case       *Case
-	Situations []world.Situation // must occur in the run of the case
+	Situations []counters.Situation // must occur in the run of the case
 }
 
 // storyOptions returns the defaults for stories: three servers, with the first one as leader from
@@ -124,8 +124,8 @@ func parseStory(name string, data []byte) (*Story, error) {
 	return s, err
 }
 
-func (p *fileParser) parseSituations() (found []world.Situation, err error) {
-	all := world.Situations()
+func (p *fileParser) parseSituations() (found []counters.Situation, err error) {
+	all := counters.Situations()
 	var names []string
 	for i := range all {
 		names = append(names, all[i].Name)
@@ -138,7 +138,7 @@ func (p *fileParser) parseSituations() (found []world.Situation, err error) {
 		if at < 0 {
 			return nil, p.fail(p.first[sectionSituations]+i, "unknown situation %q: did you mean %q?", line, sim.Nearest(line, names))
 		}
-		found = append(found, world.Situation(at))
+		found = append(found, counters.Situation(at))
 	}
 	return found, nil
 }

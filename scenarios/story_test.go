@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/counters"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write the transcripts of the stories anew")
@@ -60,7 +60,7 @@ func TestStories(t *testing.T) {
 			}
 			for _, what := range s.Situations {
 				if res.Counts.Situations[what] == 0 {
-					t.Errorf("it does not show %s", world.Situations()[what].Name)
+					t.Errorf("it does not show %s", counters.Situations()[what].Name)
 				}
 			}
 			compareTranscript(t, name, []byte(strings.TrimSpace(s.Text)+"\n\n"+told.String()))
@@ -93,7 +93,7 @@ func TestSituations(t *testing.T) {
 	t.Parallel()
 	cat := builtin(t)
 	r := NewRunner(cat)
-	all := world.Situations()
+	all := counters.Situations()
 	calm := make([]uint64, len(all))
 	for seed := uint64(1); seed <= few(25, 5); seed++ {
 		res, err := r.Run(mustCase(t, cat, "calm", seed), RunOptions{})
@@ -104,7 +104,7 @@ func TestSituations(t *testing.T) {
 			calm[i] += n
 		}
 	}
-	shown := make(map[world.Situation]string)
+	shown := make(map[counters.Situation]string)
 	for _, name := range cat.Stories() {
 		s, err := ReadStory(name)
 		if err != nil {
@@ -115,10 +115,10 @@ func TestSituations(t *testing.T) {
 		}
 	}
 	// Those that need a random world: no story is about them.
-	unshown := []world.Situation{world.SituationExLeaderReached, world.SituationHeldForLeader, world.SituationReforwarded, world.SituationDuplicateSuppressed, world.SituationEarlyHeld}
+	unshown := []counters.Situation{counters.SituationExLeaderReached, counters.SituationHeldForLeader, counters.SituationReforwarded, counters.SituationDuplicateSuppressed, counters.SituationEarlyHeld}
 	names := make(map[string]bool)
 	for i, s := range all {
-		what := world.Situation(i)
+		what := counters.Situation(i)
 		if s.Name == "" || names[s.Name] || strings.Trim(s.Name, "abcdefghijklmnopqrstuvwxyz-") != "" || s.Doc == "" {
 			t.Errorf("situation %d: name %q, doc %q", i, s.Name, s.Doc)
 		}
@@ -135,7 +135,7 @@ func TestSituations(t *testing.T) {
 // A story is read as strictly as a seed file.
 func TestWrongStories(t *testing.T) {
 	const good = "Sentence.\n-- case.toml --\n[cluster]\nnodes = 5\n-- overrides --\ncrash-at n5 #0 = at 1s for 1s\n-- situations --\nsplit-vote\n"
-	if s, err := parseStory("good", []byte(good)); err != nil || len(s.Case.Overrides) != 1 || s.Situations[0] != world.SituationSplitVote {
+	if s, err := parseStory("good", []byte(good)); err != nil || len(s.Case.Overrides) != 1 || s.Situations[0] != counters.SituationSplitVote {
 		t.Fatalf("%+v, %v", s, err)
 	}
 	for _, tc := range []struct{ old, new, want string }{

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
@@ -98,7 +97,11 @@ func TestTwoVersionsOfAStateMachine(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				upgrades += r.Fates[world.PurposeVersion].Departed
+				v, err := cat.Vocabulary("counter")
+				if err != nil {
+					t.Fatal(err)
+				}
+				upgrades += r.Fates[v.Lookup("version").Purpose].Departed
 				if tc.want != "" && strings.HasPrefix(r.Signature, tc.want) {
 					found++
 				} else if r.Verdict == scenarios.Violation {

@@ -10,7 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -28,7 +28,7 @@ func (f fragile) NewWorld() scenarios.World { return fragileWorld{f.Protocol.New
 
 type fragileWorld struct{ scenarios.World }
 
-func (w fragileWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (w fragileWorld) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	c.Record = true
 	o, err := w.World.Run(v, c)
 	if err == nil && slices.ContainsFunc(o.Recorded, func(d sim.Disturbance) bool { return v.Class(d) == sim.ClassFault }) {

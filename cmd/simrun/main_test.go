@@ -19,8 +19,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/contract"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
@@ -262,7 +262,7 @@ func (b breaks) NewWorld() scenarios.World { return breaksWorld{b.Protocol.NewWo
 
 type breaksWorld struct{ scenarios.World }
 
-func (w breaksWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (w breaksWorld) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	if c.Seed == 20 {
 		panic("four")
 	}

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/report/summary"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -75,7 +75,7 @@ func (countedRuns) Diagnose(*scenarios.Case, *scenarios.Result, sim.Stopper) (su
 	return summary.Diagnosis{Class: summary.Crash}, nil
 }
 
-func (p countedRuns) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (p countedRuns) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	p.begun.Add(1)
 	time.Sleep(time.Millisecond)
 	return p.slowPackage.Run(v, c)

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/gotest"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -37,7 +37,7 @@ type slowPackage struct {
 
 func (p slowPackage) NewWorld() scenarios.World { return p }
 
-func (p slowPackage) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (p slowPackage) Run(_ *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	name, lines := p.Package.Name, ""
 	for _, d := range c.Overrides {
 		if d.Value.Text != "" {
@@ -56,7 +56,7 @@ func (p slowPackage) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, err
 		}
 	}
 	p.all.runs = append(p.all.runs, fmt.Sprint(name, c.Seed, lines))
-	o := &world.Outcome{InOrder: true}
+	o := &contract.Outcome{InOrder: true}
 	o.Evidence.Tests.Add(name, 1)
 	if name == "a" && p.all.fails(c.Seed, withBulk) {
 		o.Violations = []checker.Violation{{Property: checker.Test, Rule: "failed", Mark: "TestLater", Test: "TestLater", Detail: "TestLater: lost"}}
@@ -216,10 +216,10 @@ type endlessPackage struct {
 
 func (p endlessPackage) NewWorld() scenarios.World { return p }
 
-func (p endlessPackage) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (p endlessPackage) Run(_ *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	if c.Seed == 1 {
 		<-p.begun
-		return &world.Outcome{InOrder: true, Violations: []checker.Violation{{Property: checker.Test, Rule: "failed", Mark: "TestA"}}}, nil
+		return &contract.Outcome{InOrder: true, Violations: []checker.Violation{{Property: checker.Test, Rule: "failed", Mark: "TestA"}}}, nil
 	}
 	close(p.begun)
 	for !c.Bounds.Stop.Stopped() {

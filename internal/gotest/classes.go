@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	runs "raftsim/internal/cores/world"
 	"raftsim/internal/report/summary"
+	"raftsim/internal/run/contract"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -141,7 +141,7 @@ func (f *Flags) exemptsTiming() bool {
 
 // exemptTiming removes the failures of the class Timing from an outcome. One assertion can fail for several reasons, so each
 // run needs its own evidence.
-func (w *world) exemptTiming(o *runs.Outcome) error {
+func (w *world) exemptTiming(o *contract.Outcome) error {
 	c, all := w.currentCase(), slices.Clone(o.Violations)
 	for i, v := range all {
 		if v.Rule != ruleFailed || timesIn(all[:i], v) > 0 {

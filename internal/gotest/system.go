@@ -22,11 +22,11 @@ import (
 	"time"
 
 	"raftsim/checker"
-	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/report/status"
 	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/counters"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/run/stage"
@@ -169,7 +169,7 @@ func (*System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenari
 }
 
 // Counters implements scenarios.Protocol.
-func (*System) Counters() []runs.OwnCount { return Counts{}.own() }
+func (*System) Counters() []counters.OwnCount { return Counts{}.own() }
 
 // NewWorld implements scenarios.Protocol.
 func (s *System) NewWorld() scenarios.World { return &world{system: s} }
@@ -216,8 +216,8 @@ func (s *System) Permits(sim.Purpose) bool { return s.Flags.MaxDelay > 0 }
 // Counts has the numbers of a run. Tests include their subtests.
 type Counts struct{ Passed, Failed, Skipped, Delays uint64 }
 
-func (c Counts) own() []runs.OwnCount {
-	return []runs.OwnCount{
+func (c Counts) own() []counters.OwnCount {
+	return []counters.OwnCount{
 		{Group: "tests", Name: "tests_passed", Count: c.Passed, Doc: "tests and subtests that have passed"},
 		{Group: "tests", Name: "tests_failed", Count: c.Failed, Doc: "tests and subtests that have failed"},
 		{Group: "tests", Name: "tests_skipped", Count: c.Skipped, Doc: "tests and subtests that were skipped"},
@@ -226,7 +226,7 @@ func (c Counts) own() []runs.OwnCount {
 }
 
 // CountsOf reads the own counters of a result, or of several.
-func CountsOf(own []runs.OwnCount) Counts {
+func CountsOf(own []counters.OwnCount) Counts {
 	if len(own) == 0 { // no run has ended
 		return Counts{}
 	}

@@ -14,9 +14,9 @@ import (
 	"pgregory.net/rapid"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/fixedseed"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/contract"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -210,8 +210,8 @@ type twoBugs struct{ scenarios.Protocol }
 
 func (p twoBugs) NewWorld() scenarios.World { return p }
 
-func (twoBugs) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
-	return &world.Outcome{Violations: []checker.Violation{{Property: checker.Crash, Rule: "bug", Mark: fmt.Sprint(c.Window > time.Second)}}}, nil
+func (twoBugs) Run(_ *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
+	return &contract.Outcome{Violations: []checker.Violation{{Property: checker.Crash, Rule: "bug", Mark: fmt.Sprint(c.Window > time.Second)}}}, nil
 }
 
 func TestRapidKeepsTheFinding(t *testing.T) {

@@ -22,9 +22,6 @@ import (
 // candidate that cannot win can so keep the others from campaigning. The scenario bare has this
 // weakness: see [Scenarios].
 type Core struct {
-	// Basic is not used. It stays so that programs that name it still compile.
-	Basic server.Basic
-
 	cfg       raft.Config
 	raw       *etcd.RawNode
 	store     *storage

@@ -2,7 +2,7 @@ package hosted
 
 import (
 	"raftsim/faults"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/counters"
 	"raftsim/internal/run/disk"
 	"raftsim/network"
 	"raftsim/scenarios/workload"
@@ -23,18 +23,18 @@ type counts struct {
 }
 
 // own returns the counters that only these runs have.
-func (c *counts) own() []world.OwnCount {
-	all := []world.OwnCount{
+func (c *counts) own() []counters.OwnCount {
+	all := []counters.OwnCount{
 		{Group: "hosted", Name: "requests_refused", Count: c.Refused, Doc: "requests that a server refused, so that the client asked another one"},
 		{Group: "hosted", Name: "requests_failed", Count: c.Errors, Doc: "requests that a server answered with an error other than a refusal"},
 	}
 	for m, name := range momentNames() {
-		all = append(all, world.OwnCount{Group: "moments", Name: "moment_" + name, Count: c.Moments[m], Doc: momentDocs()[m]})
+		all = append(all, counters.OwnCount{Group: "moments", Name: "moment_" + name, Count: c.Moments[m], Doc: momentDocs()[m]})
 	}
 	return all
 }
 
-// unanswered returns what world.Outcome.Unanswered has.
+// unanswered returns what contract.Outcome.Unanswered has.
 func (c *counts) unanswered() string {
 	switch {
 	case c.Operations.Completed == 0:
@@ -47,8 +47,8 @@ func (c *counts) unanswered() string {
 	return ""
 }
 
-func (c *counts) counts() world.Counts {
-	return world.Counts{
+func (c *counts) counts() counters.Counts {
+	return counters.Counts{
 		Crashes: c.Crashes, PowerLosses: c.PowerLosses, Restarts: c.Restarts, Panics: c.Panics, Delayed: c.Delayed,
 		Network: c.Network, Faults: c.Faults, Disk: c.Disk, Operations: c.Operations,
 	}

@@ -12,7 +12,7 @@ import (
 // story collects the story of a run.
 type story struct{ strings.Builder }
 
-// Tell implements world.Narrator.
+// Tell implements contract.Narrator.
 func (s *story) Tell(line []byte) { s.Write(line); s.WriteByte('\n') }
 
 func compile(t *testing.T, directory string) *Program {

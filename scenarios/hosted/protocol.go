@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/counters"
 	"raftsim/scenarios"
 	"raftsim/scenarios/hosted/wasi"
 	"raftsim/sim"
@@ -101,7 +101,7 @@ func (protocol) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenar
 }
 
 // Counters implements scenarios.Protocol.
-func (protocol) Counters() []world.OwnCount { return new(counts).own() }
+func (protocol) Counters() []counters.OwnCount { return new(counts).own() }
 
 // NewWorld implements scenarios.Protocol.
 func (p protocol) NewWorld() scenarios.World { return &World{program: p.program} }

@@ -7,11 +7,12 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/disk"
 	"raftsim/internal/run/stage"
 	"raftsim/network"
+	"raftsim/scenarios"
 	"raftsim/scenarios/hosted/wasi"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
@@ -28,7 +29,7 @@ type config struct {
 	Network                          network.Config
 	Disk                             disk.Options
 	Budget                           uint64
-	Narrator                         world.Narrator
+	Narrator                         contract.Narrator
 }
 
 // World runs cases, one at a time, and reuses its memory. It implements scenarios.World.
@@ -78,7 +79,8 @@ type life struct {
 }
 
 // Run implements scenarios.World.
-func (w *World) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (w *World) Run(v *sim.Vocabulary, t scenarios.Task) (*contract.Outcome, error) {
+	c := t.Config
 	if err := w.assemble(v, &c); err != nil {
 		return nil, err
 	}
@@ -115,7 +117,7 @@ const (
 	maxServers = 31
 )
 
-func (w *World) assemble(v *sim.Vocabulary, c *world.Config) (err error) {
+func (w *World) assemble(v *sim.Vocabulary, c *contract.Config) (err error) {
 	if c.Servers < 1 || c.Servers > maxServers || c.Plan.Clients < 1 || c.Plan.Clients > maxClients || c.Plan.Keys < 1 || c.Plan.Keys > maxKeys {
 		return fmt.Errorf("hosted: a run has 1 to %d servers, 1 to %d clients and 1 to %d keys, not %d, %d and %d",
 			maxServers, maxClients, maxKeys, c.Servers, c.Plan.Clients, c.Plan.Keys)
@@ -129,7 +131,7 @@ func (w *World) assemble(v *sim.Vocabulary, c *world.Config) (err error) {
 	}
 	w.config = config{
 		Servers: c.Servers, Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pause: c.Pace.Pause, RecordCalm: c.Pace.RecordCalm,
-		AttemptTimeout: c.Client.AttemptTimeout, OperationTimeout: c.Client.OperationTimeout,
+		AttemptTimeout: c.AttemptTimeout, OperationTimeout: c.OperationTimeout,
 		Window: c.Window, Liveness: c.Liveness, Network: c.Network, Disk: c.Disk, Budget: c.Budget, Narrator: c.Narrator,
 	}
 	for _, d := range c.Overrides {
@@ -188,7 +190,7 @@ func (w *World) addProcesses() {
 }
 
 // noise returns how often purposes depart from calm.
-func (w *World) noise(c *world.Config) func(sim.Purpose) sim.Noise {
+func (w *World) noise(c *contract.Config) func(sim.Purpose) sim.Noise {
 	who := faults.Population{Present: stage.Present(c.Servers, c.Plan.Clients), MomentWeights: momentWeights()}
 	keys, pause := uint64(c.Plan.Keys), int64(2*c.Pace.Pause)
 	hangs := sim.Ratio{}
@@ -237,8 +239,8 @@ func (w *World) stop() {
 }
 
 // conclude judges the answers.
-func (w *World) conclude() *world.Outcome {
-	o := &world.Outcome{Steps: w.stage.Kernel.Steps(), End: w.stage.Kernel.Now(), Unfinished: w.stage.Unfinished}
+func (w *World) conclude() *contract.Outcome {
+	o := &contract.Outcome{Steps: w.stage.Kernel.Steps(), End: w.stage.Kernel.Now(), Unfinished: w.stage.Unfinished}
 	o.Judgement = workload.JudgementOf(w.checker.Check(&w.history, nil, w.config.Budget))
 	w.reword(o.Judgement.Violations)
 	o.Broken = o.Judgement.Contradiction

@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync/atomic"
 
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/further"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
@@ -17,7 +17,7 @@ type earlyResult struct {
 
 // watching returns a catalogue whose runs store that result.
 func (e *earlyResult) watching(cat *scenarios.Catalogue) *scenarios.Catalogue {
-	return cat.Supervised(func(c *scenarios.Case, res *scenarios.Result) world.Trials {
+	return cat.Supervised(func(c *scenarios.Case, res *scenarios.Result) contract.Trials {
 		e.Store(res)
 		return new(further.Owner).Begin(context.Background(), c.Scenario, further.All)
 	})

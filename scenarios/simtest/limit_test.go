@@ -10,7 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/further"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
@@ -25,9 +25,9 @@ type endlessTrials struct {
 
 func (e endlessTrials) NewWorld() scenarios.World { return e }
 
-func (e endlessTrials) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (e endlessTrials) Run(_ *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	failure := checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable", Detail: "planted"}
-	defer c.BeginTrials(&world.Outcome{Violations: []checker.Violation{failure}}).End()
+	defer c.BeginTrials(&contract.Outcome{Violations: []checker.Violation{failure}}).End()
 	for !c.Bounds.Stop.Stopped() {
 		c.Bounds.Stop.(sim.RenewedStopper).Renew()
 		<-time.After(time.Millisecond)
@@ -129,11 +129,11 @@ func (s slowRepeat) NewWorld() scenarios.World        { return s }
 func (slowRepeat) NeedsRepeat(*scenarios.Result) bool { return true }
 func (slowRepeat) Repeated(*scenarios.Result)         {}
 
-func (s slowRepeat) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (s slowRepeat) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	if s.runs.Add(1) > 1 {
 		return s.endlessTrials.Run(v, c)
 	}
-	return &world.Outcome{Violations: []checker.Violation{{Property: checker.Linearizability, Rule: "not-linearizable", Detail: "planted"}}}, nil
+	return &contract.Outcome{Violations: []checker.Violation{{Property: checker.Linearizability, Rule: "not-linearizable", Detail: "planted"}}}, nil
 }
 
 func TestTimeoutDropsNoViolation(t *testing.T) {

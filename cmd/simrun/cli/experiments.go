@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/cores/world"
 	"raftsim/internal/report/status"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/further"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/shrink"
@@ -46,7 +46,7 @@ type singleRun struct {
 func (a *app) supervise(r *singleRun, c *scenarios.Case) (end func()) {
 	before := a.cat
 	r.app, r.main, r.ctx, r.release = a, c, context.Background(), func() {}
-	a.cat = a.cat.Supervised(func(made *scenarios.Case, res *scenarios.Result) world.Trials {
+	a.cat = a.cat.Supervised(func(made *scenarios.Case, res *scenarios.Result) contract.Trials {
 		limit := r.known.LimitFor(made.Scenario, res, r.limit)
 		if made == r.main {
 			accepted := *res

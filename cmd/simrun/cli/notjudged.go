@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )
@@ -60,7 +60,7 @@ func judgedShare(s *campaign.Summary) []string {
 }
 
 // untriedNotes says what runs left out because of the consensus core.
-func untriedNotes(left world.Untried) []string {
+func untriedNotes(left contract.Untried) []string {
 	if left == 0 {
 		return nil
 	}

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/crash/fingerprint"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
@@ -38,11 +38,11 @@ func (p logging) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
 	})...)
 }
 
-func (p logging) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (p logging) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	if p.runs != nil {
 		p.runs.Add(1)
 	}
-	o := &world.Outcome{Recorded: c.Overrides, Hits: slices.Repeat([]uint32{1}, len(c.Overrides))}
+	o := &contract.Outcome{Recorded: c.Overrides, Hits: slices.Repeat([]uint32{1}, len(c.Overrides))}
 	o.Steps = 1
 	if tracer, ok := c.Tracer.(sim.DisturbanceTracer); ok && p.runs != nil {
 		for _, d := range c.Overrides {

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -21,15 +21,15 @@ import (
 // its runs.
 type leaky struct {
 	scenarios.Protocol
-	strikes func(*world.Config) bool
+	strikes func(*scenarios.Task) bool
 	few     int
 	leaked  bool
 }
 
 func (p leaky) NewWorld() scenarios.World { return &p }
 
-func (p *leaky) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
-	o := &world.Outcome{Recorded: c.Overrides, Hits: slices.Repeat([]uint32{1}, len(c.Overrides))}
+func (p *leaky) Run(_ *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
+	o := &contract.Outcome{Recorded: c.Overrides, Hits: slices.Repeat([]uint32{1}, len(c.Overrides))}
 	if p.leaked || p.strikes(&c) {
 		p.leaked = p.leaked || len(c.Overrides) <= p.few
 		o.Violations = []checker.Violation{{Property: checker.Crash, Rule: "leak", Detail: "the bug struck"}}
@@ -39,7 +39,7 @@ func (p *leaky) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
 
 // withLeak returns a catalogue with the scenario "leaky". All its seeds have one case, with noise and
 // four overrides.
-func withLeak(t *testing.T, few int, strikes func(*world.Config) bool) *scenarios.Catalogue {
+func withLeak(t *testing.T, few int, strikes func(*scenarios.Task) bool) *scenarios.Catalogue {
 	builtin := builtinScenarios(t)
 	c, err := builtin.Case("register", 1)
 	if err != nil {
@@ -82,7 +82,7 @@ func says(t *testing.T, cat *scenarios.Catalogue, code int, want, command string
 
 func TestSmallestCaseThatPassesIsNotWritten(t *testing.T) {
 	t.Chdir(t.TempDir())
-	cat := withLeak(t, 2, func(c *world.Config) bool { return len(c.Overrides) > 0 })
+	cat := withLeak(t, 2, func(c *scenarios.Task) bool { return len(c.Overrides) > 0 })
 	const refuted = "showed the violation in the search, but not in a replay from scratch"
 	says(t, cat, ExitViolation, refuted, "campaign leaky --seeds 1 --out . --shrink 1m")
 	says(t, cat, ExitViolation, refuted, "campaign leaky --seeds 1 --out . --shrink 1m --format json")
@@ -98,7 +98,7 @@ func TestSmallestCaseThatPassesIsNotWritten(t *testing.T) {
 
 func TestNoSmallerCaseReplays(t *testing.T) {
 	t.Chdir(t.TempDir())
-	cat := withLeak(t, 4, func(c *world.Config) bool { return c.Noisy })
+	cat := withLeak(t, 4, func(c *scenarios.Task) bool { return c.Noisy })
 	want := campaign.ErrNotReplayed.Error()
 	if text := says(t, cat, ExitViolation, want, "campaign leaky --seeds 1 --out . --shrink 1m"); strings.Contains(text, "shrunk") {
 		t.Errorf("the campaign reports a shrunk case: %s", text)

@@ -181,7 +181,7 @@ func (t *lineTracer) Step(n uint64, ev sim.Event, line []byte, _ uint64) {
 	t.mark(n, ev.At)
 }
 
-// Tell implements world.Narrator.
+// Tell implements contract.Narrator.
 func (t *lineTracer) Tell(line []byte) {
 	t.lock.Lock()
 	defer t.lock.Unlock()

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/run/counters"
 	"raftsim/network"
 	"raftsim/raft/front"
 	"raftsim/scenarios/workload"
@@ -65,7 +66,7 @@ func (w *Watcher) addFinalCounts() {
 		n.traceEnd()
 		if n.host.Up() {
 			counters := n.host.Counters()
-			c.addServer(counters)
+			addServerCounts(c, counters)
 			n.judgeUpkeep(&counters)
 		}
 		stats := n.disk.Stats()
@@ -74,7 +75,7 @@ func (w *Watcher) addFinalCounts() {
 	}
 	for _, cl := range w.clients {
 		n := cl.Counters()
-		c.Routing.addClient(&n, cl.DirectoryReads(), w.config.Strategy, w.config.Front.Mode == front.Registry)
+		addClientCounts(&c.Routing, &n, cl.DirectoryReads(), w.config.Strategy, w.config.Front.Mode == front.Registry)
 		c.Detours += n.Detours
 		for kind, answered := range n.Answered {
 			c.ReadsBy[kind] += answered
@@ -101,15 +102,15 @@ type RunCounts struct {
 }
 
 // Counts returns all counts. Without watchers, these are only the counts of the run itself.
-func (w *Watcher) Counts(kept RunCounts) Counts {
+func (w *Watcher) Counts(kept RunCounts) counters.Counts {
 	if w == nil {
-		return Counts{Network: kept.Network, Faults: kept.Faults, Operations: kept.Operations}
+		return counters.Counts{Network: kept.Network, Faults: kept.Faults, Operations: kept.Operations}
 	}
 	c := &w.counts
 	c.Network, c.Faults, c.Operations = kept.Network, kept.Faults, kept.Operations
 	c.Committed = w.judges.LedgerEnd()
 	c.GapsGivenUp = w.judges.GapsGivenUp()
-	c.Situations[SituationOutcomeUnknown] = c.Operations.Abandoned
+	c.Situations[counters.SituationOutcomeUnknown] = c.Operations.Abandoned
 	c.Executed = uint64(len(w.judges.Executions()))
 	return *c
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"raftsim/internal/run/counters"
 	"raftsim/raft"
 	"raftsim/raft/server"
 )
@@ -47,7 +48,7 @@ func numbers(v reflect.Value, out []uint64) []uint64 {
 
 // Add covers every count.
 func TestEveryCountIsAdded(t *testing.T) {
-	var one, sum Counts
+	var one, sum counters.Counts
 	next := uint64(0)
 	fill(reflect.ValueOf(&one).Elem(), &next)
 	if next < 120 {
@@ -65,7 +66,7 @@ func TestEveryCountIsAdded(t *testing.T) {
 
 // Every single number of Counts has one name, in a group of the report.
 func TestEveryCountHasAName(t *testing.T) {
-	var c Counts
+	var c counters.Counts
 	listed := make(map[*uint64]string)
 	names := make(map[string]bool)
 	for _, n := range c.Numbers() {

@@ -1,6 +1,9 @@
 package watch
 
-import "raftsim/raft"
+import (
+	"raftsim/internal/run/counters"
+	"raftsim/raft"
+)
 
 // otherLeaderTerm returns the highest term in which another running server leads, or 0.
 func (w *Watcher) otherLeaderTerm(n *Server) (term uint64) {
@@ -22,7 +25,7 @@ func (w *Watcher) leaderDied(n *Server, term uint64) {
 		}
 	}
 	if n.reported.commit > known && w.run.Voters().Len() > 1 {
-		w.countSituation(n, SituationLeaderLostBeforeTelling)
+		w.countSituation(n, counters.SituationLeaderLostBeforeTelling)
 	}
 }
 
@@ -31,7 +34,7 @@ func (w *Watcher) leaderElected(n *Server, term uint64) {
 	v := &w.situations
 	n.lastAtElection = n.reported.last
 	if w.otherLeaderTerm(n) > 0 {
-		w.countSituation(n, SituationTwoLeaders)
+		w.countSituation(n, counters.SituationTwoLeaders)
 	}
 	if v.candidacy.term == term {
 		v.candidacy.led = true
@@ -50,7 +53,7 @@ func (w *Watcher) candidacyStarted(n *Server, term uint64) {
 		c.candidates++
 	case term > c.term:
 		if c.candidates > 1 && !c.led {
-			w.countSituation(n, SituationSplitVote)
+			w.countSituation(n, counters.SituationSplitVote)
 		}
 		c.term, c.candidates, c.led = term, 1, false
 	}
@@ -63,7 +66,7 @@ func (w *Watcher) termChanged(n *Server, from, to uint64) {
 	}
 	for _, term := range w.situations.ledTerms {
 		if term > from && term < to {
-			w.countSituation(n, SituationTermsSkipped)
+			w.countSituation(n, counters.SituationTermsSkipped)
 			return
 		}
 	}
@@ -74,9 +77,9 @@ func (w *Watcher) leaderSteppedDown(n *Server, st *raft.Status) {
 	w.leadershipEnded(n, n.status.Term)
 	switch {
 	case st.Term > n.status.Term:
-		w.countSituation(n, SituationOldLeaderDeposed)
+		w.countSituation(n, counters.SituationOldLeaderDeposed)
 	case w.run.Voters().Has(n.proc):
-		w.countSituation(n, SituationLeaderGaveUp)
+		w.countSituation(n, counters.SituationLeaderGaveUp)
 	}
 }
 
@@ -84,9 +87,9 @@ func (w *Watcher) leaderSteppedDown(n *Server, st *raft.Status) {
 func (w *Watcher) voteRefused(n *Server, m *raft.Message) {
 	switch {
 	case w.hasOlderLog(m.To, n.id):
-		w.countSituation(n, SituationOlderLogRefused)
+		w.countSituation(n, counters.SituationOlderLogRefused)
 	case m.Type == raft.MsgVoteResp && n.status.Vote != raft.None && n.status.Vote != m.To && m.Term == n.status.Term:
-		w.countSituation(n, SituationVoteTaken)
+		w.countSituation(n, counters.SituationVoteTaken)
 	}
 }
 

@@ -601,6 +601,6 @@ func (f *Front) OutageChanged(out bool) {
 // Stopped is called when an outage or the end of the run ends the front, with its counters.
 func (f *Front) Stopped(n front.Counters) {
 	if f != nil {
-		f.watcher.counts.Routing.addFront(&n)
+		addFrontCounts(&f.watcher.counts.Routing, &n)
 	}
 }

@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"raftsim/internal/run/counters"
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/scenarios/workload"
@@ -59,7 +60,7 @@ func (n *Server) messageSent(m *raft.Message) {
 	case m.Reject && (m.Type == raft.MsgVoteResp || m.Type == raft.MsgPreVoteResp):
 		w.voteRefused(n, m)
 	case (m.Type == raft.MsgVote || m.Type == raft.MsgPreVote) && !w.run.Voters().Has(n.proc):
-		w.countSituation(n, SituationRemovedStands)
+		w.countSituation(n, counters.SituationRemovedStands)
 	}
 	w.counts.Messages[m.Type]++
 	if m.Type != raft.MsgSnap && m.Type != raft.MsgSnapResp {
@@ -116,7 +117,7 @@ func (n *Server) requestForwarded(to uint64, r *client.Request) {
 	w := n.watcher
 	w.counts.Forwards++
 	if again := n.countReforwarded(); !again {
-		w.countSituation(n, SituationForwarded)
+		w.countSituation(n, counters.SituationForwarded)
 	}
 	w.story.requestForwarded(n, to, r)
 	if !w.config.NoDuties {
@@ -152,9 +153,9 @@ func (n *Server) replySent(r *client.Reply) {
 				w.judges.AcknowledgedOperation(n.id, r.Client, workload.Operation(r.Seq))
 				w.commandAnswered(n)
 			case client.ReadStale:
-				w.counts.Stale.addAnswer(w, r.Index)
+				w.addAnswer(&w.counts.Stale, r.Index)
 			case client.ReadSequential:
-				w.counts.Sequential.addAnswer(w, r.Index)
+				w.addAnswer(&w.counts.Sequential, r.Index)
 			}
 		}
 	case client.ReplyRedirect:
@@ -181,7 +182,7 @@ func (n *Server) countReforwarded() bool {
 	again := now > n.counted.Reforwarded
 	if n.counted.Reforwarded = now; again {
 		n.watcher.counts.Routing.Reforwarded++
-		n.watcher.countSituation(n, SituationReforwarded)
+		n.watcher.countSituation(n, counters.SituationReforwarded)
 	}
 	return again
 }
@@ -194,6 +195,6 @@ func (n *Server) countHeld() {
 	if now := n.host.Counters().Held; now > n.counted.Held {
 		n.counted.Held = now
 		n.watcher.counts.Routing.Held++
-		n.watcher.countSituation(n, SituationHeldForLeader)
+		n.watcher.countSituation(n, counters.SituationHeldForLeader)
 	}
 }

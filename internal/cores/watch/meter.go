@@ -1,47 +1,32 @@
 package watch
 
 import (
+	"raftsim/internal/run/contract"
 	"raftsim/raft/client"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
 
-// Meter receives every operation of a client when it is over, and the counters of all clients at
-// the end. It takes no part in the run.
-type Meter interface {
-	Operation(o Metered)
-	Ended(clients client.Counters)
-}
-
-// Metered is an operation. It lasts from the moment at which its client is ready to send it until
-// its answer.
-type Metered struct {
-	Client, Seq uint64
-	Choice      int64 // the application's number for the operation
-	From, To    sim.Time
-	Unknown     bool // the client gave it up at To
-}
-
 // meteredSession is a session that reports its operations to a meter.
 type meteredSession struct {
 	workload.Session
 	now   func() sim.Time
-	meter Meter
-	open  map[operation]Metered
+	meter contract.Meter
+	open  map[operation]contract.Metered
 }
 
 // MeterSession returns a session that reports its operations to m and otherwise behaves like s. It
 // returns s if m is nil.
-func MeterSession(s workload.Session, m Meter, now func() sim.Time) workload.Session {
+func MeterSession(s workload.Session, m contract.Meter, now func() sim.Time) workload.Session {
 	if m == nil {
 		return s
 	}
-	return &meteredSession{Session: s, now: now, meter: m, open: make(map[operation]Metered)}
+	return &meteredSession{Session: s, now: now, meter: m, open: make(map[operation]contract.Metered)}
 }
 
 // Invoke implements workload.Session.
 func (s *meteredSession) Invoke(id, seq uint64, choice int64, step uint64, dst []byte) ([]byte, error) {
-	s.open[operation{id, seq}] = Metered{Client: id, Seq: seq, Choice: choice, From: s.now()}
+	s.open[operation{id, seq}] = contract.Metered{Client: id, Seq: seq, Choice: choice, From: s.now()}
 	return s.Session.Invoke(id, seq, choice, step, dst)
 }
 
@@ -65,7 +50,7 @@ func (s *meteredSession) finish(which operation, unknown bool) {
 }
 
 // MeterClients gives a meter the counters of all clients at the end of a run.
-func MeterClients[C Client](m Meter, clients []C) {
+func MeterClients[C Client](m contract.Meter, clients []C) {
 	if m == nil {
 		return
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/checker"
+	"raftsim/internal/run/counters"
 	"raftsim/raft"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios/workload"
@@ -127,10 +128,10 @@ func (n *Server) applied(e *raft.Entry, outcomes []statemachine.Outcome, hash ui
 			}
 		case statemachine.StatusRepeated, statemachine.StatusStale:
 			w.counts.Repeats++
-			w.countSituation(n, SituationDuplicateSuppressed)
+			w.countSituation(n, counters.SituationDuplicateSuppressed)
 		case statemachine.StatusWaiting:
 			w.counts.Reordered++
-			w.countSituation(n, SituationEarlyHeld)
+			w.countSituation(n, counters.SituationEarlyHeld)
 		case statemachine.StatusExpired:
 			w.counts.SessionsGone++
 		}
@@ -229,7 +230,7 @@ func (n *Server) observeLog(st *raft.Status) {
 			}
 			n.watcher.disks.compareRecovery(n, commit)
 		} else {
-			n.watcher.countSituation(n, SituationCommitLearnt)
+			n.watcher.countSituation(n, counters.SituationCommitLearnt)
 		}
 		n.reported.commit = commit
 		n.commitRose(st)

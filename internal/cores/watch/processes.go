@@ -34,7 +34,7 @@ func (n *Server) processEnding(how stage.DeathCause) {
 	}
 	w.story.processEnded(n, how)
 	counters := n.host.Counters()
-	w.counts.addServer(counters)
+	addServerCounts(&w.counts, counters)
 	if how != stage.Panicked {
 		n.judgeUpkeep(&counters)
 	}

@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"raftsim/internal/run/counters"
 	"raftsim/raft"
 	"raftsim/raft/statemachine"
 )
@@ -29,13 +30,13 @@ func (w *Watcher) proposalAppended(n *Server, e *raft.Entry) {
 	}
 	o := proposal{index: e.Index, term: e.Term, client: op.Client, superseded: e.Index <= w.judges.LedgerEnd()}
 	if o.noMajority = !w.reachesMajority(n); o.noMajority {
-		w.countSituation(n, SituationNoMajorityWrite)
+		w.countSituation(n, counters.SituationNoMajorityWrite)
 	}
 	if w.otherLeaderTerm(n) > n.status.Term {
-		w.countSituation(n, SituationCutOffLeaderWrite)
+		w.countSituation(n, counters.SituationCutOffLeaderWrite)
 	}
 	if v.noMajority > 0 && w.isHeadOfLineBlocked(&o) {
-		w.countSituation(n, SituationHeadOfLineBlocked)
+		w.countSituation(n, counters.SituationHeadOfLineBlocked)
 	}
 	if o.noMajority {
 		v.noMajority++
@@ -73,7 +74,7 @@ func (w *Watcher) reachesMajority(n *Server) bool {
 // commitAdvanced is called when an entry is committed that was not known to be committed before.
 func (w *Watcher) commitAdvanced(n *Server) {
 	if n.status.Role == raft.StateLeader {
-		w.countSituation(n, SituationCommitted)
+		w.countSituation(n, counters.SituationCommitted)
 	}
 	w.resolveProposals(n, false)
 }
@@ -95,18 +96,18 @@ func (w *Watcher) resolveProposals(n *Server, includeSuperseded bool) {
 		}
 		line, _ := w.judges.LedgerAt(o.index)
 		if line.EntryTerm != o.term {
-			w.countSituation(n, SituationUncommittedLost)
+			w.countSituation(n, counters.SituationUncommittedLost)
 			continue
 		}
 		if o.noMajority {
-			w.countSituation(n, SituationCommittedAfterReturn)
+			w.countSituation(n, counters.SituationCommittedAfterReturn)
 		}
 		if o.leaderGone {
-			w.countSituation(n, SituationUncommittedSurvives)
+			w.countSituation(n, counters.SituationUncommittedSurvives)
 		}
 		newest, _ := w.judges.LedgerAt(end)
 		if n.status.Role == raft.StateLeader && n.status.Term > o.term && newest.EntryTerm == n.status.Term {
-			w.countSituation(n, SituationOldTermCommitted)
+			w.countSituation(n, counters.SituationOldTermCommitted)
 		}
 	}
 	v.proposals = v.proposals[:kept]
@@ -131,9 +132,9 @@ func (w *Watcher) leadershipEnded(n *Server, term uint64) {
 		before, with = before || !majority, with || majority
 	}
 	if before {
-		w.countSituation(n, SituationLeaderLostBeforeMajority)
+		w.countSituation(n, counters.SituationLeaderLostBeforeMajority)
 	}
 	if with {
-		w.countSituation(n, SituationLeaderLostBeforeCommit)
+		w.countSituation(n, counters.SituationLeaderLostBeforeCommit)
 	}
 }

@@ -3,6 +3,7 @@ package watch
 import (
 	"errors"
 
+	"raftsim/internal/run/counters"
 	"raftsim/raft"
 	"raftsim/raft/client"
 )
@@ -37,7 +38,7 @@ func (v *situationTracker) reset(servers int) {
 }
 
 // countSituation counts a situation at server n.
-func (w *Watcher) countSituation(n *Server, what Situation) {
+func (w *Watcher) countSituation(n *Server, what counters.Situation) {
 	w.counts.Situations[what]++
 	w.story.addSituation(n, what)
 }
@@ -51,7 +52,7 @@ func (w *Watcher) logTruncated(n *Server, from uint64) {
 	}
 	for _, leader := range w.servers {
 		if leader.status.Role == raft.StateLeader && leader.status.Term == n.status.Term && n.reported.last > leader.lastAtElection {
-			w.countSituation(n, SituationSurplusOverwritten)
+			w.countSituation(n, counters.SituationSurplusOverwritten)
 			return
 		}
 	}
@@ -96,14 +97,14 @@ func (w *Watcher) appendAcknowledged(n *Server, m *raft.Message) {
 	if found := (acknowledgedIndex{term: st.Term, index: m.Index}); 2*have > w.run.Voters().Len() && w.situations.notCounted != found {
 		w.situations.notCounted = found
 		w.story.oldTermNotCounted(n, m.Index)
-		w.countSituation(n, SituationOldTermNotCounted)
+		w.countSituation(n, counters.SituationOldTermNotCounted)
 	}
 }
 
 // commandAnswered is called when a server tells a client that its command is done.
 func (w *Watcher) commandAnswered(n *Server) {
 	if n.status.Role != raft.StateLeader {
-		w.countSituation(n, SituationOwnLogAnswer)
+		w.countSituation(n, counters.SituationOwnLogAnswer)
 	}
 }
 
@@ -111,7 +112,7 @@ func (w *Watcher) commandAnswered(n *Server) {
 func (w *Watcher) requestArrived(n *Server, r *client.Request) {
 	w.story.requestArrived(n, r)
 	if r.Hops > 0 && r.Kind != client.KindRead && n.host.Running() && n.status.Role != raft.StateLeader {
-		w.countSituation(n, SituationExLeaderReached)
+		w.countSituation(n, counters.SituationExLeaderReached)
 	}
 }
 
@@ -119,6 +120,6 @@ func (w *Watcher) requestArrived(n *Server, r *client.Request) {
 func (w *Watcher) changeAnswered(n *Server, err error) {
 	if errors.Is(err, raft.ErrNoCommitInTerm) {
 		w.story.changeRefused(n)
-		w.countSituation(n, SituationChangeRefused)
+		w.countSituation(n, counters.SituationChangeRefused)
 	}
 }

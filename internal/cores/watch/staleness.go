@@ -3,27 +3,17 @@ package watch
 import (
 	"time"
 
+	"raftsim/internal/run/counters"
 	"raftsim/sim"
 )
 
-// Behind says how old the answers to reads were that need not see the newest state. No judge
-// uses it: these reads are judged by index.
-type Behind struct {
-	Answers uint64
-	Late    uint64 // answers that lacked a committed entry
-	Entries uint64 // sum of the entries that they lacked
-	// Sum of the times since the first lacking entry was committed, in microseconds of virtual
-	// time.
-	Micros uint64
-}
-
 // addAnswer counts an answer that was read from the state after index.
-func (b *Behind) addAnswer(w *Watcher, index uint64) {
-	b.addAnswerWhen(w, index, min(w.judges.LedgerEnd(), uint64(len(w.commitTimes))))
+func (w *Watcher) addAnswer(b *counters.Behind, index uint64) {
+	w.addAnswerWhen(b, index, min(w.judges.LedgerEnd(), uint64(len(w.commitTimes))))
 }
 
 // addAnswerWhen is addAnswer with everything up to end committed.
-func (b *Behind) addAnswerWhen(w *Watcher, index, end uint64) {
+func (w *Watcher) addAnswerWhen(b *counters.Behind, index, end uint64) {
 	b.Answers++
 	if index >= end {
 		return

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/run/counters"
 	"raftsim/sim"
 )
 
@@ -22,15 +23,15 @@ func (c *clock) Steps() uint64       { return 1 }
 func TestAnswersBehindAreCounted(t *testing.T) {
 	w := &Watcher{run: &clock{}}
 	w.judges.Reset(1)
-	var b Behind
-	b.addAnswer(w, 0) // nothing is committed
+	var b counters.Behind
+	w.addAnswer(&b, 0) // nothing is committed
 	w.commitTimes = commitTimes{0, sim.Time(-3 * time.Millisecond), sim.Time(-time.Millisecond)}
-	if b != (Behind{Answers: 1}) {
+	if b != (counters.Behind{Answers: 1}) {
 		t.Errorf("%+v", b)
 	}
-	b.addAnswerWhen(w, 3, 3)
-	b.addAnswerWhen(w, 1, 3)
-	if want := (Behind{Answers: 3, Late: 1, Entries: 2, Micros: 3000}); b != want {
+	w.addAnswerWhen(&b, 3, 3)
+	w.addAnswerWhen(&b, 1, 3)
+	if want := (counters.Behind{Answers: 3, Late: 1, Entries: 2, Micros: 3000}); b != want {
 		t.Errorf("%+v, want %+v", b, want)
 	}
 }

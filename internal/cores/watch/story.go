@@ -1,62 +1,20 @@
 package watch
 
 import (
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
-
-// Narrator receives a run as text for people. One line has the actions of a server or a client at
-// one point in virtual time. A picture of all logs follows where the logs matter. Telling does not
-// affect the run, and costs nothing without a Narrator.
-type Narrator interface {
-	// Tell receives a line without its line end. The line is reused after the call.
-	Tell(line []byte)
-}
-
-// EventNarrator is a Narrator that also receives each event by itself. The lines of Tell are for
-// people: they join events of several processes, and break long ones.
-type EventNarrator interface {
-	Narrator
-	// Event receives the actions of one process at one point in virtual time. Process 0 is the run
-	// itself. The text is reused after the call.
-	Event(at sim.Time, proc sim.ProcID, text []byte)
-}
-
-// SituationNarrator is an EventNarrator that also receives the situations which the lines of Tell
-// mention, each after the event that caused it.
-type SituationNarrator interface {
-	EventNarrator
-	Situation(at sim.Time, proc sim.ProcID, what Situation)
-}
-
-// A line looks like this:
-//
-//	0.302141  n1          appends 3/t1 (c1#2 put k0); sends 3/t1 to n2, n3 (cut off)  [situation]
-//	0.304012  n2 n4       stores 3/t1
-//
-// It has the time in seconds, the process, and its actions in order. If several processes do the
-// same one after the other, they share a line with the time of the first. Entries are named by
-// index and term, and operations by client and number. The name of a write also stands for the
-// value that it wrote. The situations that the line caused stand at its end (situations.go), except
-// everyday ones. A line with "!" is a disturbance that struck, as in the overrides of a case.
-//
-// A picture has one row per server:
-//
-//	             1 2 3 4
-//	n1  t2  leads  1 1 2|2
-//	n2  t1  down   1 1|1
-//
-// The row has the server's term and role, and the term of every entry in its log. Behind the bar
-// are the entries that the server does not know to be committed.
 
 // story turns the actions of servers, clients and disturbances into lines, or into the events of
 // a record. Its event methods are called together with those of the judges. They may be called on nil, and then do nothing.
 type story struct {
 	watcher *Watcher
-	out     Narrator
-	events  EventNarrator  // out, if it is one
-	record  *record.Writer // takes the clauses as events; nil if there is a Narrator
-	next    sim.Tracer     // the tracer of the run, if it has one
+	out     contract.Narrator
+	events  contract.EventNarrator // out, if it is one
+	record  *record.Writer         // takes the clauses as events; nil if there is a Narrator
+	next    sim.Tracer             // the tracer of the run, if it has one
 
 	at    sim.Time
 	proc  sim.ProcID
@@ -69,7 +27,7 @@ type story struct {
 	}
 	// Entries that were just stored; last is 0 if there are none.
 	stores       struct{ first, last uint64 }
-	situations   []Situation
+	situations   []counters.Situation
 	disturbances []string // disturbances that struck in the middle of the line
 	held         struct { // the previous line, which other processes may still join
 		at          sim.Time
@@ -109,7 +67,7 @@ func newStory(w *Watcher, c *Config) *story {
 	if c.Narrator == nil && c.Events == nil {
 		return nil
 	}
-	events, _ := c.Narrator.(EventNarrator)
+	events, _ := c.Narrator.(contract.EventNarrator)
 	s := &story{
 		events: events, watcher: w, out: c.Narrator, next: c.Tracer, logs: make([]shownLog, c.Slots), choices: make(map[operation]string),
 		refusals: make(map[voteQuestion]string), received: make([]received, c.Slots),

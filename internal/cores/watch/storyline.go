@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/internal/run/kind"
 	"raftsim/sim"
 )
@@ -72,8 +74,8 @@ func (s *story) addSends() {
 }
 
 // addSituation adds a situation to the line of a server.
-func (s *story) addSituation(n *Server, what Situation) {
-	if s == nil || what < SituationNoMajorityWrite { // the situations before it are everyday ones
+func (s *story) addSituation(n *Server, what counters.Situation) {
+	if s == nil || what < counters.SituationNoMajorityWrite { // the situations before it are everyday ones
 		return
 	}
 	s.startLine(n.proc)
@@ -82,7 +84,7 @@ func (s *story) addSituation(n *Server, what Situation) {
 	}
 	s.situations = append(s.situations, what)
 	if s.record != nil {
-		spec := Situations()[what]
+		spec := counters.Situations()[what]
 		s.record.Add(n.proc, kind.Situation, spec.Doc, "name", spec.Name)
 	}
 }
@@ -109,13 +111,13 @@ func (s *story) flush() {
 	if s.events != nil && len(s.line) > 0 {
 		s.events.Event(s.at, s.proc, s.line)
 	}
-	if to, ok := s.events.(SituationNarrator); ok {
+	if to, ok := s.events.(contract.SituationNarrator); ok {
 		for _, m := range s.situations {
 			to.Situation(s.at, s.proc, m)
 		}
 	}
 	for i, m := range s.situations {
-		s.line = append(append(s.line, [2]string{"  [", ", "}[min(i, 1)]...), Situations()[m].Name...)
+		s.line = append(append(s.line, [2]string{"  [", ", "}[min(i, 1)]...), counters.Situations()[m].Name...)
 	}
 	if len(s.situations) > 0 {
 		s.line = append(s.line, ']')

@@ -5,6 +5,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/cores/ledger"
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/raft"
 	"raftsim/raft/front"
 	"raftsim/raft/server"
@@ -59,8 +61,8 @@ type Config struct {
 	Findings *checker.Findings // violations that hosts report themselves: panics, halts, bounds
 	// Model steps of the search for a legal order, per part of the history.
 	Budget   uint64
-	Tracer   sim.Tracer // receives states if it is a sim.StateTracer
-	Narrator Narrator   // receives the story of the run; may be nil
+	Tracer   sim.Tracer        // receives states if it is a sim.StateTracer
+	Narrator contract.Narrator // receives the story of the run; may be nil
 	// Events receives the clauses of the story as events, unless there is a Narrator. It may be nil.
 	Events *record.Writer
 	Selection
@@ -86,7 +88,7 @@ type Watcher struct {
 	sessions   sessionBook
 	story      *story          // nil without a Narrator and without Events
 	states     sim.StateTracer // the tracer of the run, if it implements this
-	counts     Counts
+	counts     counters.Counts
 	exemptions checker.Exemptions // that the run has used
 
 	servers []*Server // by id - 1
@@ -230,7 +232,7 @@ func (w *Watcher) Reset(run Run, c Config) {
 	w.situations.reset(c.Slots)
 	w.encoding.seen = [len(w.encoding.seen)]uint64{}
 	w.calm, w.end = calm{}, quietEnd{applied: w.end.applied[:0], pieces: w.end.pieces[:0]}
-	w.counts = Counts{}
+	w.counts = counters.Counts{}
 	w.story = newStory(w, &c)
 	w.servers, w.clients, w.fronts = w.servers[:0], w.clients[:0], w.fronts[:0]
 	w.exemptions = 0

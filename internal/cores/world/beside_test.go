@@ -8,7 +8,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/cores/watch"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/raft"
 	"raftsim/scenarios"
 )
@@ -33,7 +33,7 @@ type besideRow struct {
 	blocks    bool      // such a core does not declare AsyncWrites
 	quirks    []planted // what the correct core does otherwise than package raft
 	bug       planted
-	config    func(*world.Config) // the bug of a protocol that has no cores of Raft
+	config    func(*contract.Config) // the bug of a protocol that has no cores of Raft
 	want      string
 }
 
@@ -241,7 +241,7 @@ func exemptionsOfRules() []besideRow {
 		{
 			exemption: checker.ExemptUndecodedDisks, name: "the syncs of EPaxos write nothing", wholeRule: "the bytes on disks",
 			scenario: "epaxos", seed: 1, set: "run.decode_disks=false", lines: []string{"power-at n1 #1000 = at 1s for 100ms"},
-			config: func(c *world.Config) { c.Disk.LyingSync = true }, want: "DUR/promise-forgotten",
+			config: func(c *contract.Config) { c.Disk.LyingSync = true }, want: "DUR/promise-forgotten",
 		},
 		{
 			exemption: checker.ExemptSelectedJudges, name: "followers answer reads alone, and no judge follows reads", wholeRule: "the quorum of a read",

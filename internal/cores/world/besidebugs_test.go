@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
@@ -61,8 +62,8 @@ func votingFor(silent uint64) bug {
 }
 
 // neverAskAgain makes clients wait for ever for a message that is lost.
-func neverAskAgain(c *world.Config) {
-	c.Client.AttemptTimeout, c.Client.OperationTimeout = time.Hour, time.Hour
+func neverAskAgain(c *contract.Config) {
+	c.AttemptTimeout, c.OperationTimeout = time.Hour, time.Hour
 }
 
 // planted is a bug that some servers have for some time.
@@ -122,13 +123,13 @@ func timedCores(bugs []planted) server.NewCore {
 // reconfigured is a protocol whose servers and clients get another configuration than the case has.
 type reconfigured struct {
 	scenarios.Protocol
-	change func(*world.Config)
+	change func(*contract.Config)
 }
 
 func (p reconfigured) NewWorld() scenarios.World { return p }
 
-func (p reconfigured) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
-	p.change(&c)
+func (p reconfigured) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
+	p.change(&c.Config)
 	return p.Protocol.NewWorld().Run(v, c)
 }
 
@@ -142,7 +143,7 @@ func plainCase(seed uint64) *scenarios.Case {
 }
 
 // run runs the case of a row with these bugs.
-func (row *besideRow) run(t *testing.T, bugs []planted, change func(*world.Config)) *scenarios.Result {
+func (row *besideRow) run(t *testing.T, bugs []planted, change func(*contract.Config)) *scenarios.Result {
 	t.Helper()
 	s := scenarios.Scenario{Name: "plain", Make: plainCase}
 	for _, builtin := range scenarios.Builtin() {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"raftsim/faults"
+	"raftsim/internal/run/contract"
 	"raftsim/network"
 	"raftsim/raft"
 	"raftsim/raft/server"
@@ -47,8 +48,8 @@ func TestFaultsThatOnlyACaseNames(t *testing.T) {
 	c.ChangeOptions = often
 	c.RestartClients = often
 	c.Torn, c.Fails = often, often
-	c.Slow = SlowSync{often, ms, 2 * ms}
-	c.Full = DiskFull{often, 1, ms, 2 * ms}
+	c.Slow = contract.SlowSync{often, ms, 2 * ms}
+	c.Full = contract.DiskFull{often, 1, ms, 2 * ms}
 	knobs := reflect.ValueOf(&c.Faults).Elem()
 	for i := range knobs.NumField() {
 		switch f := knobs.Field(i).Addr().Interface().(type) {

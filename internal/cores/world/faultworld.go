@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/disk"
 	"raftsim/internal/run/stage"
 	"raftsim/raft"
@@ -143,7 +144,7 @@ func (n *node) reportEvents(st *raft.Status) {
 // Transfer implements faults.World.
 func (w *World) Transfer(to sim.ProcID) bool {
 	n := w.server(w.Leader())
-	if n == nil || n.Paused() || w.lacks(w.abilities.Transfer, UntriedTransfers) {
+	if n == nil || n.Paused() || w.lacks(w.abilities.Transfer, contract.UntriedTransfers) {
 		return false
 	}
 	n.watch.TransferWanted(uint64(to))

@@ -3,6 +3,7 @@ package world
 import (
 	"testing"
 
+	"raftsim/internal/run/contract"
 	"raftsim/raft/client"
 )
 
@@ -13,7 +14,7 @@ type countingMeter struct {
 	clients            client.Counters
 }
 
-func (c *countingMeter) Operation(o Metered) {
+func (c *countingMeter) Operation(o contract.Metered) {
 	if o.From > o.To || o.Client == 0 || o.Seq == 0 {
 		c.t.Errorf("%+v", o)
 	}

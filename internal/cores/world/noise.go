@@ -52,31 +52,6 @@ func (c *Config) drawClientRestart(w *sim.Words) sim.Value {
 	return sim.Value{For: w.Between(1, max(longest, 1))}
 }
 
-// MachineNoise returns how faults of links and disks are drawn, the zero value for other purposes.
-func (c *Config) MachineNoise(p sim.Purpose) sim.Noise {
-	switch p {
-	case disk.Torn:
-		return sim.Noise{Chance: c.Torn, Draw: disk.DrawTorn}
-	case disk.Names:
-		return sim.Noise{Chance: c.Torn, Draw: disk.DrawNames}
-	case disk.Landed:
-		return sim.Noise{Chance: c.Torn, Draw: disk.DrawLanded}
-	case disk.SyncFails:
-		return sim.Noise{Chance: c.Fails, Draw: disk.DrawSyncFails}
-	case disk.NoSpace:
-		if c.Full.Chance.Zero() {
-			return sim.Noise{}
-		}
-		return sim.Noise{Chance: c.Full.Chance, Draw: disk.DrawSpace(c.Full.Bytes, c.Full.Min, c.Full.Max)}
-	case disk.SlowSync:
-		if c.Slow.Chance.Zero() {
-			return sim.Noise{}
-		}
-		return sim.Noise{Chance: c.Slow.Chance, Draw: disk.DrawSlowSync(c.Slow.Min, c.Slow.Max)}
-	}
-	return c.Noise.For(p)
-}
-
 // spares returns the servers that are not members at first.
 func (c *Config) spares() (side faults.Side) {
 	for i := range c.Spares {

@@ -8,6 +8,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/run/counters"
 	"raftsim/sim"
 )
 
@@ -45,25 +46,25 @@ func TestOperatorReachesMemberships(t *testing.T) {
 		servers, spares  int
 		memberships      []string // requested at intervals of 900 ms
 		voters, learners faults.Side
-		want             Counts // the counters of the operator
+		want             counters.Counts // the counters of the operator
 	}{
-		{"grows", 1, 2, []string{"n1,n2,n3"}, sides(1, 2, 3), 0, Counts{MembershipsReached: 1, Joined: 2}},
-		{"grows at once", 1, 4, []string{"n1,n2,n3,n4,n5 joint"}, sides(1, 2, 3, 4, 5), 0, Counts{MembershipsReached: 1, Joined: 4}},
-		{"shrinks", 3, 0, []string{"n1,n2"}, sides(1, 2), 0, Counts{MembershipsReached: 1, Retired: 1}},
-		{"shrinks to one", 5, 0, []string{"n1 joint"}, sides(1), 0, Counts{MembershipsReached: 1, Retired: 4}},
-		{"the leader leaves", 3, 0, []string{"n2,n3"}, sides(2, 3), 0, Counts{MembershipsReached: 1, Retired: 1}},
-		{"one replaced", 3, 1, []string{"n1,n2,n4"}, sides(1, 2, 4), 0, Counts{MembershipsReached: 1, Joined: 1, Retired: 1}},
-		{"all replaced", 2, 2, []string{"n3,n4"}, sides(3, 4), 0, Counts{MembershipsReached: 1, Joined: 2, Retired: 2}},
-		{"all replaced at once", 3, 3, []string{"n4,n5,n6 joint"}, sides(4, 5, 6), 0, Counts{MembershipsReached: 1, Joined: 3, Retired: 3}},
-		{"a learner", 3, 1, []string{"n1,n2,n3 learners n4"}, sides(1, 2, 3), sides(4), Counts{MembershipsReached: 1, Joined: 1}},
-		{"promoted", 2, 1, []string{"n1,n2 learners n3", "n1,n2,n3"}, sides(1, 2, 3), 0, Counts{MembershipsReached: 2, Joined: 1}},
-		{"demoted", 3, 0, []string{"n1,n2 learners n3"}, sides(1, 2), sides(3), Counts{MembershipsReached: 1}},
-		{"the leader demoted", 3, 0, []string{"n2,n3 learners n1"}, sides(2, 3), sides(1), Counts{MembershipsReached: 1}},
-		{"nothing new", 3, 0, []string{"n1,n2,n3"}, sides(1, 2, 3), 0, Counts{}},
+		{"grows", 1, 2, []string{"n1,n2,n3"}, sides(1, 2, 3), 0, counters.Counts{MembershipsReached: 1, Joined: 2}},
+		{"grows at once", 1, 4, []string{"n1,n2,n3,n4,n5 joint"}, sides(1, 2, 3, 4, 5), 0, counters.Counts{MembershipsReached: 1, Joined: 4}},
+		{"shrinks", 3, 0, []string{"n1,n2"}, sides(1, 2), 0, counters.Counts{MembershipsReached: 1, Retired: 1}},
+		{"shrinks to one", 5, 0, []string{"n1 joint"}, sides(1), 0, counters.Counts{MembershipsReached: 1, Retired: 4}},
+		{"the leader leaves", 3, 0, []string{"n2,n3"}, sides(2, 3), 0, counters.Counts{MembershipsReached: 1, Retired: 1}},
+		{"one replaced", 3, 1, []string{"n1,n2,n4"}, sides(1, 2, 4), 0, counters.Counts{MembershipsReached: 1, Joined: 1, Retired: 1}},
+		{"all replaced", 2, 2, []string{"n3,n4"}, sides(3, 4), 0, counters.Counts{MembershipsReached: 1, Joined: 2, Retired: 2}},
+		{"all replaced at once", 3, 3, []string{"n4,n5,n6 joint"}, sides(4, 5, 6), 0, counters.Counts{MembershipsReached: 1, Joined: 3, Retired: 3}},
+		{"a learner", 3, 1, []string{"n1,n2,n3 learners n4"}, sides(1, 2, 3), sides(4), counters.Counts{MembershipsReached: 1, Joined: 1}},
+		{"promoted", 2, 1, []string{"n1,n2 learners n3", "n1,n2,n3"}, sides(1, 2, 3), 0, counters.Counts{MembershipsReached: 2, Joined: 1}},
+		{"demoted", 3, 0, []string{"n1,n2 learners n3"}, sides(1, 2), sides(3), counters.Counts{MembershipsReached: 1}},
+		{"the leader demoted", 3, 0, []string{"n2,n3 learners n1"}, sides(2, 3), sides(1), counters.Counts{MembershipsReached: 1}},
+		{"nothing new", 3, 0, []string{"n1,n2,n3"}, sides(1, 2, 3), 0, counters.Counts{}},
 		// Whether a server was taken away before it was wanted again, or still runs then, it
 		// returns with an empty disk.
-		{"away and back", 3, 0, []string{"n1,n2", "n1,n2", "n1,n2,n3"}, sides(1, 2, 3), 0, Counts{MembershipsReached: 2, Joined: 1, Rejoined: 1, Retired: 1}},
-		{"back and forth", 2, 2, []string{"n3,n4", "n1,n2", "n3,n4"}, sides(3, 4), 0, Counts{MembershipsReached: 3}},
+		{"away and back", 3, 0, []string{"n1,n2", "n1,n2", "n1,n2,n3"}, sides(1, 2, 3), 0, counters.Counts{MembershipsReached: 2, Joined: 1, Rejoined: 1, Retired: 1}},
+		{"back and forth", 2, 2, []string{"n3,n4", "n1,n2", "n3,n4"}, sides(3, 4), 0, counters.Counts{MembershipsReached: 3}},
 	} {
 		var lines []string
 		for i, m := range tc.memberships {
@@ -76,7 +77,7 @@ func TestOperatorReachesMemberships(t *testing.T) {
 			t.Errorf("%s: members %v, learners %v", tc.name, voters, learners)
 		}
 		c := &p.outcome.Counts
-		got := Counts{MembershipsReached: c.MembershipsReached, Joined: c.Joined, Rejoined: c.Rejoined, Retired: c.Retired}
+		got := counters.Counts{MembershipsReached: c.MembershipsReached, Joined: c.Joined, Rejoined: c.Rejoined, Retired: c.Retired}
 		if tc.name == "back and forth" {
 			// How many servers have been taken away by then depends on the order of elections.
 			if got.MembershipsReached != 3 || got.Rejoined < 4 || got.Joined < got.Rejoined {

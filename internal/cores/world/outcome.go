@@ -1,54 +1,15 @@
 package world
 
 import (
-	"raftsim/checker"
-	"raftsim/internal/check/evidence"
 	"raftsim/internal/cores/watch"
-	"raftsim/internal/crash/fingerprint"
+	"raftsim/internal/run/contract"
 	"raftsim/raft/client"
 	"raftsim/scenarios/workload"
-	"raftsim/sim"
 )
-
-// Outcome is the result of a run.
-type Outcome struct {
-	Digest     uint64
-	Steps      uint64
-	End        sim.Time
-	Violations []checker.Violation // in the order of their steps
-	// Results that would be violations if the case kept to the contract.
-	Observed   []checker.Violation
-	Unfinished *sim.BoundError // the bound that ended the run early, or nil
-	Judgement  workload.Judgement
-	Broken     string // a contradiction within the simulator itself; "" if there is none
-	Counts     Counts
-	// Counts that only a protocol other than Raft has, always in the same order.
-	Own      []OwnCount
-	Fates    [256]sim.Count // by purpose
-	Recorded []sim.Disturbance
-	Hits     []uint32 // by override
-	Untried  Untried  // left out because the core cannot do it
-	// Exemptions says what the judges have left out or excused.
-	Exemptions checker.Exemptions
-	// Unanswered names operations of which clients got no answer in the whole run, such as "command";
-	// "" if there are none. Such a run does not pass.
-	Unanswered string
-	// CutOff says which limit has kept the run from a verdict, and what to change; or it is "".
-	CutOff     string
-	InOrder    bool   // Violations are in the order in which they happened, and the first one names the run
-	EndedEarly bool   // the run ended soon after its first violation; see scenarios.Description.EndsEarly
-	Output     []byte // of Go tests, if the command wants it
-	// Evidence says what a run of real servers or of Go tests has tested.
-	Evidence evidence.Counts
-	// Logged has the templates of log lines of real servers, one on each line.
-	Logged string
-	// Lines has the first line of each kind that real servers have logged. It is nil for other systems.
-	Lines []fingerprint.Line
-}
 
 // applicationFailure returns the error of the application's own code, or nil. After such an error
 // the run has no outcome.
-func (w *World) applicationFailure(o *Outcome) error {
+func (w *World) applicationFailure(o *contract.Outcome) error {
 	broken := w.applicationError
 	for _, cl := range w.clients[:w.config.Plan.Clients] {
 		if broken == nil {
@@ -65,8 +26,8 @@ func (w *World) applicationFailure(o *Outcome) error {
 }
 
 // finish makes the final checks and completes the digest with the final states.
-func (w *World) finish() *Outcome {
-	o := &Outcome{Steps: w.stage.Kernel.Steps(), End: w.stage.Kernel.Now(), Unfinished: w.stage.Unfinished}
+func (w *World) finish() *contract.Outcome {
+	o := &contract.Outcome{Steps: w.stage.Kernel.Steps(), End: w.stage.Kernel.Now(), Unfinished: w.stage.Unfinished}
 	clients := w.clients[:w.config.Plan.Clients]
 	watch.MeterClients(w.config.Meter, clients)
 	o.Judgement = w.watch.Conclude()
@@ -89,7 +50,7 @@ func (w *World) finish() *Outcome {
 }
 
 // addCounts adds the counters and the recorded disturbances.
-func (w *World) addCounts(o *Outcome) {
+func (w *World) addCounts(o *contract.Outcome) {
 	struck := w.stage.Engine.Counts()
 	struck.Add(w.stage.Hazards.Counts())
 	o.Counts = w.watch.Counts(watch.RunCounts{Network: w.stage.Network.Stats(), Faults: struck, Operations: w.session.Operations()})
@@ -119,12 +80,12 @@ func (w *World) unanswered() string {
 }
 
 // outcomeOfPanic returns the outcome of a run that a panic has ended.
-func (w *World) outcomeOfPanic(cause any) (*Outcome, error) {
+func (w *World) outcomeOfPanic(cause any) (*contract.Outcome, error) {
 	if broken, own := cause.(*workload.ApplicationError); own {
 		return nil, broken
 	}
 	w.reportPanic(0, cause, "")
-	o := &Outcome{Steps: w.stage.Kernel.Steps(), End: w.stage.Kernel.Now(), Digest: w.stage.Kernel.Digest().Sum()}
+	o := &contract.Outcome{Steps: w.stage.Kernel.Steps(), End: w.stage.Kernel.Now(), Digest: w.stage.Kernel.Digest().Sum()}
 	o.Violations = w.watch.Violations(w.stage.Findings.All(), nil)
 	w.adviseOnStates(o.Violations)
 	w.addCounts(o)

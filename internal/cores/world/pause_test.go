@@ -2,11 +2,13 @@ package world
 
 import (
 	"fmt"
-	"raftsim/internal/dev/fixedseed"
-	"raftsim/internal/run/stage"
 	"slices"
 	"testing"
 	"time"
+
+	"raftsim/internal/dev/fixedseed"
+	"raftsim/internal/run/counters"
+	"raftsim/internal/run/stage"
 
 	"pgregory.net/rapid"
 
@@ -162,11 +164,11 @@ func TestPausedLeaderIsDeposed(t *testing.T) {
 
 // A paused server can be asked for nothing: no transfer, no change of the membership, no snapshot.
 func TestPausedServersAreNotAsked(t *testing.T) {
-	for line, struck := range map[string]func(*Counts) uint64{
-		"transfer #0 = at 620ms to n2":               func(c *Counts) uint64 { return c.Transfers },
-		"members #0 = at 620ms to n1":                func(c *Counts) uint64 { return c.ChangesAsked },
-		"snapshot n1 #0 = at 620ms":                  func(c *Counts) uint64 { return c.Snapshots },
-		"aim-snapshot #0 = at 620ms for 10ms leader": func(c *Counts) uint64 { return c.Snapshots },
+	for line, struck := range map[string]func(*counters.Counts) uint64{
+		"transfer #0 = at 620ms to n2":               func(c *counters.Counts) uint64 { return c.Transfers },
+		"members #0 = at 620ms to n1":                func(c *counters.Counts) uint64 { return c.ChangesAsked },
+		"snapshot n1 #0 = at 620ms":                  func(c *counters.Counts) uint64 { return c.Snapshots },
+		"aim-snapshot #0 = at 620ms for 10ms leader": func(c *counters.Counts) uint64 { return c.Snapshots },
 	} {
 		p := newPlay(t, func(c *Config) { c.Window, c.Server.SnapshotEntries = 650*ms, 0 }, "pause n1 #0 = at 600ms for 1s", line).run()
 		if n := struck(&p.outcome.Counts); n != 0 {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/disk"
 	"raftsim/internal/run/localclock"
 	"raftsim/network"
@@ -28,7 +29,7 @@ type play struct {
 	World
 	t       testingT
 	config  Config
-	outcome *Outcome
+	outcome *contract.Outcome
 	steps   []tracedStep
 	before  func(ev sim.Event) // called before every step
 	clocks  []int64            // the last time that each server's clock showed
@@ -59,7 +60,7 @@ const (
 // playConfig has three servers led by n1 and three clients, in a calm run of 2 seconds.
 func playConfig() Config {
 	return Config{
-		Servers: 3, InitialLeader: 1, Forward: true, DecodeDisks: true,
+		Servers: 3, InitialLeader: 1, Forward: true, DecodeDisks: true, Grace: playTimeout,
 		Raft: raft.Config{
 			ElectionTimeout: playTimeout, HeartbeatInterval: playHeartbeat, MaxClockDriftPPM: 500, RetainEntries: 10, MaxChunkBytes: 300,
 		},

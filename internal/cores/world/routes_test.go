@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
+	"raftsim/internal/run/contract"
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/front"
@@ -22,9 +23,9 @@ func (p *play) newFindings() (signatures []string) {
 }
 
 // firstOperation is a meter that keeps the first operation with an answer.
-type firstOperation struct{ Metered }
+type firstOperation struct{ contract.Metered }
 
-func (f *firstOperation) Operation(o Metered) {
+func (f *firstOperation) Operation(o contract.Metered) {
 	if f.Seq == 0 && !o.Unknown {
 		f.Metered = o
 	}

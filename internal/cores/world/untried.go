@@ -2,33 +2,9 @@ package world
 
 import (
 	"raftsim/faults"
+	"raftsim/internal/run/contract"
 	"raftsim/raft/server"
 )
-
-// Untried is a set of features that a run left out because the consensus core does not declare them. Their
-// variants, such as learners, are left out without a note.
-type Untried uint16
-
-const (
-	UntriedReadIndex Untried = 1 << iota
-	UntriedLeases
-	UntriedTransfers
-	UntriedSnapshots
-	UntriedChanges
-)
-
-// Names returns what was left out, in words.
-func (u Untried) Names() (names []string) {
-	for i, name := range [...]string{
-		"reads by read index", "reads by lease", "transfers of leadership", "snapshots sent to followers",
-		"changes of the membership",
-	} {
-		if u&(1<<i) != 0 {
-			names = append(names, name)
-		}
-	}
-	return names
-}
 
 // adapt leaves out what the core cannot do, and notes it. The operator and the faults ask the other
 // methods in this file when their time comes.
@@ -44,7 +20,7 @@ func (w *World) adapt(c *Config) {
 	can, reads := &w.abilities, &c.Plan.Reads
 	if asked := reads.Leader + reads.Lease + reads.Follower; !can.ReadIndex {
 		if asked > 0 || c.Plan.FinalReads {
-			w.untried |= UntriedReadIndex
+			w.untried |= contract.UntriedReadIndex
 		}
 		reads.Log += asked
 		w.lostFinalReads = c.Plan.FinalReads
@@ -53,11 +29,11 @@ func (w *World) adapt(c *Config) {
 	if c.Raft.LeaseReads && !can.LeaseReads {
 		c.Raft.LeaseReads = false
 		if can.ReadIndex {
-			w.untried |= UntriedLeases
+			w.untried |= contract.UntriedLeases
 		}
 	}
 	if c.Server.SnapshotEntries > 0 && !can.Snapshots {
-		w.untried |= UntriedSnapshots
+		w.untried |= contract.UntriedSnapshots
 	}
 }
 
@@ -71,7 +47,7 @@ func (c *Config) lacks() faults.Lacks {
 
 // lacks notes what was left out if the core does not have an ability for it. It reports whether the
 // ability is missing.
-func (w *World) lacks(ability bool, what Untried) bool {
+func (w *World) lacks(ability bool, what contract.Untried) bool {
 	if !ability {
 		w.untried |= what
 	}
@@ -82,7 +58,7 @@ func (w *World) lacks(ability bool, what Untried) bool {
 // none.
 func (w *World) reachable(m Membership) (_ Membership, ok bool) {
 	can := &w.abilities
-	if w.lacks(can.ChangesMembers(), UntriedChanges) {
+	if w.lacks(can.ChangesMembers(), contract.UntriedChanges) {
 		return m, false
 	}
 	if !can.Learners {

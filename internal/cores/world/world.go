@@ -7,6 +7,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/cores/ledger"
 	"raftsim/internal/cores/watch"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/disk"
 	"raftsim/internal/run/localclock"
 	"raftsim/internal/run/stage"
@@ -34,7 +35,7 @@ type World struct {
 	outages          outageSession
 	applicationError *workload.ApplicationError // the application failed, so the run has no outcome
 	abilities        server.Abilities           // of the cores
-	untried          Untried
+	untried          contract.Untried
 	lostFinalReads   bool    // because the core has no read index
 	nodes            []*node // by id - 1
 	clients          []*workload.Client
@@ -56,7 +57,7 @@ type links = stage.Links
 
 // Run runs one case. It returns an error if the configuration is invalid or if the application's
 // own code failed (*workload.ApplicationError). Errors of the system under test are in the outcome.
-func (w *World) Run(v *sim.Vocabulary, c Config) (o *Outcome, err error) {
+func (w *World) Run(v *sim.Vocabulary, c Config) (o *contract.Outcome, err error) {
 	w.stage.Code = sim.HarnessCode
 	defer func() {
 		if cause := recover(); cause != nil {

@@ -9,7 +9,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
@@ -113,7 +113,7 @@ type olderWorld struct{ scenarios.World }
 
 func (o olderWorld) Accounts() []checker.Account { return o.World.(workload.Accountant).Accounts() }
 
-func (o olderWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (o olderWorld) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	c.Events = nil
 	return o.World.Run(v, c)
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/run/contract"
 	"raftsim/raft/client"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -30,7 +30,7 @@ func (l *listener) Disturbed(_ sim.Time, line []byte) {
 	l.faults = append(l.faults, strings.Fields(string(line))[0])
 }
 
-func (l *listener) Operation(o watch.Metered) {
+func (l *listener) Operation(o contract.Metered) {
 	if !o.Unknown {
 		l.answers++
 	}

@@ -1,8 +1,8 @@
 package cluster
 
 import (
-	"raftsim/internal/cores/world"
 	"raftsim/internal/paxos"
+	"raftsim/internal/run/counters"
 )
 
 // event is a row of the table: how reports count an event of a protocol, and how explanations tell it.
@@ -100,16 +100,16 @@ func eventOf(e paxos.Event) event {
 
 // counts counts the events of a run.
 type counts struct {
-	world.Counts
+	counters.Counts
 	events [paxos.Events]uint64
 	sent   [kindRequest]uint64
 }
 
 // Counters returns the counters that only a protocol has, all zero.
-func Counters(p Protocol) []world.OwnCount { return new(counts).own(p) }
+func Counters(p Protocol) []counters.OwnCount { return new(counts).own(p) }
 
 // own returns the counters. Campaigns add them up by name, so each name begins with that of the protocol.
-func (c *counts) own(p Protocol) (all []world.OwnCount) {
+func (c *counts) own(p Protocol) (all []counters.OwnCount) {
 	for _, recovery := range [...]bool{false, true} {
 		group := p.String()
 		if recovery {
@@ -117,13 +117,13 @@ func (c *counts) own(p Protocol) (all []world.OwnCount) {
 		}
 		for e := range paxos.Events {
 			if row := eventOf(e); row.protocols&p != 0 && row.recovery == recovery && row.text != "" {
-				all = append(all, world.OwnCount{Group: group, Name: p.String() + "_" + row.name, Count: c.events[e], Doc: row.doc})
+				all = append(all, counters.OwnCount{Group: group, Name: p.String() + "_" + row.name, Count: c.events[e], Doc: row.doc})
 			}
 		}
 	}
 	for k, name := range p.KindNames()[:kindRequest] {
 		if name != "" {
-			all = append(all, world.OwnCount{Group: "sent", Name: p.String() + "_sent_" + name, Count: c.sent[k], Doc: "messages of the kind " + name})
+			all = append(all, counters.OwnCount{Group: "sent", Name: p.String() + "_sent_" + name, Count: c.sent[k], Doc: "messages of the kind " + name})
 		}
 	}
 	return all

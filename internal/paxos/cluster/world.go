@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/cores/watch"
 	"raftsim/internal/cores/world"
 	"raftsim/internal/paxos"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/stage"
 	"raftsim/raft/client"
 	"raftsim/scenarios/workload"
@@ -62,7 +63,7 @@ type links = stage.Links
 func NewWorld(p Protocol) *World { return &World{protocol: p} }
 
 // Run runs one case. It returns an error if the configuration is invalid.
-func (w *World) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (w *World) Run(v *sim.Vocabulary, c world.Config) (*contract.Outcome, error) {
 	w.stage.Code = sim.HarnessCode
 	if err := w.assemble(v, c); err != nil {
 		return nil, err
@@ -153,7 +154,7 @@ func (w *World) addClients() error {
 }
 
 // conclude judges the answers of clients, and adds the final states to the digest.
-func (w *World) conclude() *world.Outcome {
+func (w *World) conclude() *contract.Outcome {
 	k := &w.stage.Kernel
 	watch.MeterClients(w.config.Meter, w.clients)
 	for _, cl := range w.clients {
@@ -165,7 +166,7 @@ func (w *World) conclude() *world.Outcome {
 	if w.referee.converged { // otherwise SDPaxos may have answered a write that it has not yet executed
 		order = w.decisions.order(&w.session)
 	}
-	o := &world.Outcome{Steps: k.Steps(), End: k.Now(), Unfinished: w.stage.Unfinished, Judgement: w.session.Judge(order, w.config.Budget)}
+	o := &contract.Outcome{Steps: k.Steps(), End: k.Now(), Unfinished: w.stage.Unfinished, Judgement: w.session.Judge(order, w.config.Budget)}
 	if !w.referee.converged && !w.stage.Ended() {
 		o.CutOff = "the servers still made progress when the last phase ended. Use a larger run.liveness_timeouts"
 	}

@@ -8,8 +8,10 @@ import (
 	"raftsim/internal/paxos"
 	"raftsim/internal/paxos/cluster"
 	"raftsim/internal/paxos/epaxos"
+	"raftsim/internal/run/contract"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
+	"raftsim/sim"
 )
 
 // wrong is a core of EPaxos with a mistake. The patches L01 to L29 in testdata/mutants break the other rules.
@@ -46,7 +48,13 @@ func (p *with) NewWorld() scenarios.World {
 	for server := p.from; server <= 3; server++ {
 		w.Replace(server, &wrong{world: w, advance: p.mistake.advance, begins: p.mistake.begins})
 	}
-	return w
+	return tasks{w}
+}
+
+type tasks struct{ *cluster.World }
+
+func (w tasks) Run(v *sim.Vocabulary, t scenarios.Task) (*contract.Outcome, error) {
+	return w.World.Run(v, t.Cores())
 }
 
 func TestJudgesBite(t *testing.T) {

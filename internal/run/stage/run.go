@@ -40,7 +40,7 @@ type Run struct {
 	setupEnds bool      // the last setup had Until
 }
 
-// Setup is the configuration that runs of all protocols share. world.Config.Setup builds it. A
+// Setup is the configuration that runs of all protocols share. contract.Config.Setup builds it. A
 // protocol passes it on whole, so that it drops no option of the run.
 type Setup struct {
 	Noisy     bool

@@ -9,8 +9,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
-	runs "raftsim/internal/cores/world"
 	"raftsim/internal/report/summary"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
@@ -83,7 +83,7 @@ func (w *world) putDisksBack() {
 }
 
 // concludeControl leaves only the violations that the loss may have caused.
-func (w *world) concludeControl(o *runs.Outcome) {
+func (w *world) concludeControl(o *contract.Outcome) {
 	lostStep := w.control.lostStep
 	o.Violations = slices.DeleteFunc(slices.Clone(o.Violations), func(v checker.Violation) bool { return lostStep == 0 || v.Step < lostStep })
 	if o.CutOff == "" && (lostStep == 0 || !w.workload.HasChangedSince(w.control.keptAt)) {

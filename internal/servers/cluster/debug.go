@@ -5,11 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
@@ -43,9 +44,9 @@ func (s *System) mayStop(r *clusterfile.Role) bool {
 type stoppedWorld struct{ *world }
 
 // Run implements scenarios.World.
-func (w stoppedWorld) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
+func (w stoppedWorld) Run(v *sim.Vocabulary, t scenarios.Task) (*contract.Outcome, error) {
 	w.debugStop = w.system.stop.Take()
-	return w.world.Run(v, c)
+	return w.world.Run(v, t.Config)
 }
 
 // startProcess starts the program of a life.

@@ -4,15 +4,15 @@ import (
 	"debug/buildinfo"
 
 	"raftsim/checker"
-	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/program"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/defects"
 )
 
 // pointToDefects adds a note to each violation that looks like a listed defect of the servers' Raft library. The detail stays
 // the same, because lists of known violations match it.
-func (w *world) pointToDefects(o *runs.Outcome) {
+func (w *world) pointToDefects(o *contract.Outcome) {
 	for i := range o.Violations {
 		v := &o.Violations[i]
 		f := defects.Finding{Violation: *v, Servers: len(w.servers()), LostPower: o.Counts.PowerLosses > 0, RanInOldRead: w.ranInOldRead(v)}

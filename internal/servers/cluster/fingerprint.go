@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	runs "raftsim/internal/cores/world"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/fingerprint"
+	"raftsim/internal/run/contract"
 	"raftsim/sim"
 )
 
@@ -76,7 +76,7 @@ func (e *ending) calls() string {
 }
 
 // addFingerprints completes the fingerprints of the violations of a run, and says what it has logged.
-func (w *world) addFingerprints(o *runs.Outcome) {
+func (w *world) addFingerprints(o *contract.Outcome) {
 	o.Logged = w.traces.templates(func(firstLine) bool { return true })
 	o.Lines = w.traces.linesOfRun(len(o.Violations) > 0)
 	for i := range o.Violations {

@@ -10,7 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	runs "raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/disk"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/machinecopy"
@@ -35,7 +35,7 @@ func (w *world) noteLostFile(l disk.Loss) {
 }
 
 // addHarmlessFiles adds an event with the harmless files of each violation.
-func (w *world) addHarmlessFiles(v *sim.Vocabulary, c runs.Config, o *runs.Outcome, trials *supervised) error {
+func (w *world) addHarmlessFiles(v *sim.Vocabulary, c contract.Config, o *contract.Outcome, trials *supervised) error {
 	if w.lostFiles == nil || !w.looksForCauses(c) {
 		return nil
 	}

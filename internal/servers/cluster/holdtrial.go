@@ -11,7 +11,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	runs "raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/sim"
 )
@@ -42,7 +42,7 @@ func (t *holdTrial) delayOf(round uint32) time.Duration {
 type holdSearch struct {
 	world      *world
 	vocabulary *sim.Vocabulary
-	config     runs.Config
+	config     contract.Config
 	supervisor *supervised
 	target     shown
 	stepsLeft  int64
@@ -52,7 +52,7 @@ type holdSearch struct {
 }
 
 // nameByHolds adds the race to the violations that need a hold. One run seldom has two races, so only its first violation gets trials.
-func (w *world) nameByHolds(v *sim.Vocabulary, c runs.Config, o *runs.Outcome, trials *supervised) error {
+func (w *world) nameByHolds(v *sim.Vocabulary, c contract.Config, o *contract.Outcome, trials *supervised) error {
 	mayBeRace := func(found shown) bool {
 		hasCause := found.MissingSync != checker.MissingSync{} || names.NeedsClock(found.Identity())
 		return !hasCause && w.heldBefore(found) != nil

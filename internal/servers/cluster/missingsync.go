@@ -23,8 +23,8 @@ import (
 	"raftsim/checker"
 	"raftsim/faults"
 	"raftsim/internal/check/names"
-	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/servers/workload"
 	"raftsim/sim"
 )
@@ -46,7 +46,7 @@ const (
 type syncSearch struct {
 	world      *world
 	vocabulary *sim.Vocabulary
-	config     runs.Config
+	config     contract.Config
 	durable    []string // the causes so far
 	supervisor *supervised
 	isCutShort bool // by the supervisor
@@ -96,7 +96,7 @@ type tried struct {
 }
 
 // shownIn dates the violations of the last run.
-func (w *world) shownIn(o *runs.Outcome) (all []shown) {
+func (w *world) shownIn(o *contract.Outcome) (all []shown) {
 	for _, v := range o.Violations {
 		at, isInFaults := w.workload.When(v)
 		s := shown{Violation: v, at: at, until: sim.Never, writes: w.workload.WritesOf(v)}
@@ -132,7 +132,7 @@ func (s *syncSearch) try(t *syncTrial) tried {
 	return tried{syncTrial: t, shows: further.shownIn(o), hasVerdict: hasVerdict(o)}
 }
 
-func hasVerdict(o *runs.Outcome) bool {
+func hasVerdict(o *contract.Outcome) bool {
 	return o.CutOff == "" && o.Unfinished == nil && o.Judgement.Inconclusive == 0
 }
 
@@ -378,13 +378,13 @@ func ofTrial(v checker.Violation) checker.Violation {
 }
 
 // looksForCauses reports whether a failing run gets experiments. The searches for smaller and similar cases follow only the symptom.
-func (w *world) looksForCauses(c runs.Config) bool {
+func (w *world) looksForCauses(c contract.Config) bool {
 	isSearch := c.NoCauses || c.NoDigest || c.Until != ""
 	return !isSearch && !w.overLimit && w.debugStop == nil
 }
 
 // addCauses makes the experiment for a failing run.
-func (w *world) addCauses(v *sim.Vocabulary, c runs.Config, o *runs.Outcome, trials *supervised) error {
+func (w *world) addCauses(v *sim.Vocabulary, c contract.Config, o *contract.Outcome, trials *supervised) error {
 	if len(o.Violations) == 0 || o.Counts.PowerLosses == 0 || !w.looksForCauses(c) {
 		return nil
 	}

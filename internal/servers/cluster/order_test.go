@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	runs "raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -44,7 +44,7 @@ type countedWorld struct {
 	runs *int
 }
 
-func (w countedWorld) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
+func (w countedWorld) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	*w.runs++
 	return w.World.Run(v, c)
 }

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/sim"
@@ -31,7 +31,7 @@ const (
 
 // addRemarks makes a failing run again on ext4, without bulk writes, and without time jumps, and adds the results to each violation.
 // The models differ only in a power loss and on a full disk. The search for a smaller case sets Until, and does not read the text.
-func (w *world) addRemarks(v *sim.Vocabulary, c runs.Config, o *runs.Outcome, trials *supervised) error {
+func (w *world) addRemarks(v *sim.Vocabulary, c contract.Config, o *contract.Outcome, trials *supervised) error {
 	isRead := c.Until == "" && !c.NoRemarks
 	if len(o.Violations) == 0 || !isRead || w.overLimit {
 		return nil
@@ -74,11 +74,11 @@ func mayBeIntended(v checker.Violation) bool {
 	return v.MissingSync == checker.MissingSync{} && !v.Harm.Deadlock
 }
 
-// supervised asks runs.Config.BeginTrials before the further runs for one outcome.
+// supervised asks contract.Config.BeginTrials before the further runs for one outcome.
 type supervised struct {
-	begin   func(*runs.Outcome) runs.Trials
-	outcome *runs.Outcome
-	trials  runs.Trials // nil before the first question
+	begin   func(*contract.Outcome) contract.Trials
+	outcome *contract.Outcome
+	trials  contract.Trials // nil before the first question
 }
 
 func (s *supervised) next(doing string, most int) bool {
@@ -98,7 +98,7 @@ func (s *supervised) end() {
 }
 
 // forFurtherRun returns the configuration of a run that only gives a verdict, and that has no further runs itself.
-func forFurtherRun(c runs.Config) runs.Config {
+func forFurtherRun(c contract.Config) contract.Config {
 	c.Tracer, c.Events, c.Narrator, c.Subjects, c.Meter, c.Record = nil, nil, nil, nil, nil, false
 	c.NoRemarks, c.NoDigest, c.BeginTrials = true, true, nil
 	return c
@@ -117,7 +117,7 @@ type difference struct {
 }
 
 // repeater returns workload.Config.Repeat. The name of a violation depends on it, so also further runs have it.
-func (w *world) repeater(v *sim.Vocabulary, c runs.Config) func(*workload.Diversion) {
+func (w *world) repeater(v *sim.Vocabulary, c contract.Config) func(*workload.Diversion) {
 	const mostRepeats = 4
 	repeats := 0
 	return func(d *workload.Diversion) {
@@ -138,7 +138,7 @@ func (w *world) repeater(v *sim.Vocabulary, c runs.Config) func(*workload.Divers
 }
 
 // renewLimit gives a further run as much real time as the first one.
-func renewLimit(c runs.Config) {
+func renewLimit(c contract.Config) {
 	if limit, ok := c.Bounds.Stop.(sim.RenewedStopper); ok {
 		limit.Renew()
 	}

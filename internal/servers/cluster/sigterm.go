@@ -12,9 +12,9 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	runs "raftsim/internal/cores/world"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
@@ -93,7 +93,7 @@ func (n *node) endGrace() {
 
 // addHangs adds a violation for each killed process that could never have ended. The verdict depends on these further runs, so
 // no limit of experiments applies to them.
-func (w *world) addHangs(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) error {
+func (w *world) addHangs(v *sim.Vocabulary, c contract.Config, o *contract.Outcome) error {
 	if w.overLimit || w.debugStop != nil {
 		return nil
 	}

@@ -11,10 +11,10 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	runs "raftsim/internal/cores/world"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/fingerprint"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
@@ -32,7 +32,7 @@ const (
 type stopTrials struct {
 	world      *world
 	vocabulary *sim.Vocabulary
-	config     runs.Config
+	config     contract.Config
 	calm       map[calmKey]*calmStop
 	hasOutage  bool // the run has lost its liveness, so the peers may never serve
 }
@@ -76,7 +76,7 @@ func (endsWhenFormed) Asked(sim.Key, sim.Time, uint64) {}
 func (endsWhenFormed) Formed(sim.Time)                 {}
 
 // try follows the case until it ends, at the latest with the grace time of a life. Then all faults end, and goOn has the run.
-func (s *stopTrials) try(c runs.Config, server sim.ProcID, life uint64, goOn func(*stopTrial)) error {
+func (s *stopTrials) try(c contract.Config, server sim.ProcID, life uint64, goOn func(*stopTrial)) error {
 	renewLimit(c)
 	c.Until, c.EarlyEnd = "", false
 	w := s.world.changed(difference{livesOn: lifeID{server: server, life: life}})

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"raftsim/checker"
-	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/counters"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
@@ -206,7 +206,7 @@ func (s *System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scena
 }
 
 // Counters implements scenarios.Protocol.
-func (s *System) Counters() []runs.OwnCount {
+func (s *System) Counters() []counters.OwnCount {
 	return append(new(counts).own(), s.file.Plan.Counters()...)
 }
 

@@ -10,7 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	runs "raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/sim"
 )
 
@@ -49,7 +49,7 @@ func (n *node) setClockRate(ppm int64) {
 type clockSearch struct {
 	world      *world
 	vocabulary *sim.Vocabulary
-	config     runs.Config
+	config     contract.Config
 	supervisor *supervised
 	results    map[clockTrial]tried
 	isCutShort bool
@@ -57,7 +57,7 @@ type clockSearch struct {
 }
 
 // nameByClocks renames the violations that need a wrong clock.
-func (w *world) nameByClocks(v *sim.Vocabulary, c runs.Config, o *runs.Outcome, trials *supervised) error {
+func (w *world) nameByClocks(v *sim.Vocabulary, c contract.Config, o *contract.Outcome, trials *supervised) error {
 	if !w.hasWrongClock || !w.looksForCauses(c) {
 		return nil
 	}

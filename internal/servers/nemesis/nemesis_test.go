@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	runs "raftsim/internal/cores/world"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
@@ -69,7 +69,7 @@ func runOf(t *testing.T, f *clusterfile.File, c *scenarios.Case, lines ...string
 	}
 	r, o := &fakeRun{vocabulary: v}, &c.Options
 	o.Workload.Application = seedflags.RealServers // as a catalogue does
-	config := runs.Config{Noisy: c.Base.Noisy, Seed: c.Base.Seed, Overrides: c.Overrides, Servers: o.Cluster.Nodes, Window: o.Run.Window, Faults: o.Faults, Behaviour: c.Behaviour()}
+	config := contract.Config{Noisy: c.Base.Noisy, Seed: c.Base.Seed, Overrides: c.Overrides, Servers: o.Cluster.Nodes, Window: o.Run.Window, Faults: o.Faults, Behaviour: c.Behaviour()}
 	r.Nemesis = New(f, config, new(sim.Fates), r)
 	check(t, r.fates.Reset(sim.FatesConfig{
 		Vocabulary: v, Noisy: config.Noisy, Seed: config.Seed, Overrides: c.Overrides, CloseAt: sim.Time(config.Window), Record: true,

@@ -12,8 +12,8 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/names"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/crash/logs"
+	"raftsim/internal/run/counters"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 	"raftsim/sim"
@@ -89,19 +89,19 @@ func (ch *assertionCheck) noteAssertion(name string, met bool) {
 }
 
 // assertionCounters returns a counter for each assertion, which is 1 if the run has met it, and those of countUnlisted.
-func (ch *assertionCheck) assertionCounters() (all []world.OwnCount) {
+func (ch *assertionCheck) assertionCounters() (all []counters.OwnCount) {
 	for _, name := range ch.config.Assertions {
 		ch.noteAssertion(name, false)
 	}
 	for _, name := range slices.Sorted(maps.Keys(ch.counts.met)) {
-		c := world.OwnCount{Group: kind.GroupAssertions, Name: kind.AssertionPrefix + sim.Printable(logs.Shortened(name)), Doc: "runs that reached the assertion, or in which a Sometimes was true"}
+		c := counters.OwnCount{Group: kind.GroupAssertions, Name: kind.AssertionPrefix + sim.Printable(logs.Shortened(name)), Doc: "runs that reached the assertion, or in which a Sometimes was true"}
 		if ch.counts.met[name] {
 			c.Count = 1
 		}
 		all = append(all, c)
 	}
 	for _, name := range slices.Sorted(maps.Keys(ch.counts.unlisted)) {
-		all = append(all, world.OwnCount{Group: kind.GroupUnlisted, Name: name, Count: ch.counts.unlisted[name], Doc: "times that a program reported it"})
+		all = append(all, counters.OwnCount{Group: kind.GroupUnlisted, Name: name, Count: ch.counts.unlisted[name], Doc: "times that a program reported it"})
 	}
 	return all
 }

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/cores/world"
 	"raftsim/internal/engine/linux"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/stage"
 	"raftsim/network"
 	"raftsim/scenarios/workload"
@@ -89,7 +89,7 @@ func (r reader) Read(p []byte) (int, error) {
 }
 
 // play runs the clients, and returns the outcome.
-func (b *bench) play(serve func(o op) message) *world.Outcome {
+func (b *bench) play(serve func(o op) message) *contract.Outcome {
 	b.serve = serve
 	for i := range b.devices {
 		proc := b.clients[i].proc
@@ -109,8 +109,8 @@ func (b *bench) play(serve func(o op) message) *world.Outcome {
 	return b.outcome()
 }
 
-func (b *bench) outcome() *world.Outcome {
-	o := &world.Outcome{Violations: b.run.Findings.All()}
+func (b *bench) outcome() *contract.Outcome {
+	o := &contract.Outcome{Violations: b.run.Findings.All()}
 	b.Conclude(o)
 	return o
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/servers/requests"
 	"raftsim/sim"
 )
@@ -177,7 +177,7 @@ func TestViolationSaysIfTheLevelAloneAllowsIt(t *testing.T) {
 }
 
 // playScans runs a correct store, whose scans return the values of k0 and k1 after a change.
-func (b *bench) playScans(change func(values []string)) *world.Outcome {
+func (b *bench) playScans(change func(values []string)) *contract.Outcome {
 	s := newStore()
 	return b.play(func(o op) message {
 		if o.Name != Scan {

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/counters"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/tools/campaign"
@@ -67,7 +67,7 @@ func TestPrograms(t *testing.T) {
 		"none": "", "repeat": "LIN/own-judge", "assertion": "CRASH/assertion-tickets-are-left", "antithesis": "CRASH/assertion-the-roll-has-paper",
 	} {
 		r := runnerOf(t, "testdata/tickets", mistake)("calm", 1)
-		reached := slices.ContainsFunc(r.Own, func(c world.OwnCount) bool { return c.Name == "milestone_tenth_ticket" && c.Count == 1 })
+		reached := slices.ContainsFunc(r.Own, func(c counters.OwnCount) bool { return c.Name == "milestone_tenth_ticket" && c.Count == 1 })
 		if r.Signature != signature || r.Verdict == scenarios.Inconclusive || !reached {
 			t.Errorf("mistake %s: violations %v, undecided %q, milestone reached: %v", mistake, r.Violations, r.Undecided, reached)
 		}

@@ -8,19 +8,19 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 
-func wantViolation(t *testing.T, o *world.Outcome, signature, detail string) {
+func wantViolation(t *testing.T, o *contract.Outcome, signature, detail string) {
 	t.Helper()
 	if len(o.Violations) == 0 || o.Violations[0].Signature() != signature || !strings.Contains(o.Violations[0].Detail, detail) {
 		t.Fatalf("got %v, want %s with %q", o.Violations, signature, detail)
 	}
 }
 
-func wantPass(t *testing.T, b *bench, o *world.Outcome) {
+func wantPass(t *testing.T, b *bench, o *contract.Outcome) {
 	t.Helper()
 	if len(o.Violations) > 0 || o.Judgement.Inconclusive > 0 || o.Unanswered != "" || o.Broken != "" || b.Mistake() != nil || !b.Done() {
 		t.Fatalf("violations %v, judgement %+v, unanswered %q, mistake %v, done %v", o.Violations, o.Judgement, o.Unanswered, b.Mistake(), b.Done())

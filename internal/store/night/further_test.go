@@ -11,8 +11,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/crash/fingerprint"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/store"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
@@ -35,7 +35,7 @@ func (b buggy) NewWorld() scenarios.World        { return buggyWorld{b.Protocol.
 
 type buggyWorld struct{ scenarios.World }
 
-func (w buggyWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (w buggyWorld) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	o, err := w.World.Run(v, c)
 	if err != nil {
 		return o, err

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/store"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
@@ -31,7 +31,7 @@ type failingWorld struct {
 	rules []string
 }
 
-func (w failingWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (w failingWorld) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	o, err := w.World.Run(v, c)
 	if err != nil {
 		return nil, err

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/report/faultname"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/further"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -244,7 +244,7 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 	ctx, t.cancel = context.WithCancel(ctx)
 	defer t.cancel()
 	t.config.owner, t.config.sightings, t.seats = &t.owner, &t.sightings, make(slots, cores)
-	t.config.Catalogue = c.Catalogue.Supervised(func(made *scenarios.Case, res *scenarios.Result) world.Trials {
+	t.config.Catalogue = c.Catalogue.Supervised(func(made *scenarios.Case, res *scenarios.Result) contract.Trials {
 		return t.config.beginWork(ctx, made, res)
 	})
 	t.describeSystems()

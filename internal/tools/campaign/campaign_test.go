@@ -11,8 +11,8 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"raftsim/faults"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/contract"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
@@ -159,7 +159,7 @@ func (b broken) NewWorld() scenarios.World { return brokenWorld{b.Protocol.NewWo
 
 type brokenWorld struct{ scenarios.World }
 
-func (w brokenWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (w brokenWorld) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	if c.Seed >= 6 {
 		panic("seven")
 	}

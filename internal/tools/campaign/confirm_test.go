@@ -9,12 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/cores/world"
 	"raftsim/scenarios"
 )
 
 // failsWithRemark asks for a run on ext4 as real servers do.
-func failsWithRemark(c world.Config) bool {
+func failsWithRemark(c scenarios.Task) bool {
 	if c.BeginRemarkRun != nil && !c.NoRemarks && c.Until == "" {
 		c.BeginRemarkRun()
 	}
@@ -52,7 +51,7 @@ func TestAFindingWithoutTimeHasAFileThatReplays(t *testing.T) {
 	if err != nil || r.Outcome != Reproduced || r.Result.Digest != file.Expect.Digest {
 		t.Fatalf("%v, %+v", err, r)
 	}
-	fixed := reseededConfig(t, func(world.Config) bool { return false }).Catalogue
+	fixed := reseededConfig(t, func(scenarios.Task) bool { return false }).Catalogue
 	r, err = Replay(fixed, file, scenarios.RunOptions{}, 0)
 	if err == nil {
 		err = r.Recheck(t.Context(), file, SearchOf(fixed, file, 5))
@@ -64,7 +63,7 @@ func TestAFindingWithoutTimeHasAFileThatReplays(t *testing.T) {
 
 func TestOneWorkerMakesOneRunAtATime(t *testing.T) {
 	var running atomic.Int64
-	c := reseededConfig(t, func(world.Config) bool {
+	c := reseededConfig(t, func(scenarios.Task) bool {
 		now := running.Add(1)
 		defer running.Add(-1)
 		for range 1000 {
@@ -80,7 +79,7 @@ func TestOneWorkerMakesOneRunAtATime(t *testing.T) {
 }
 
 func TestASecondRunThatDiffersIsReported(t *testing.T) {
-	c := reseededConfig(t, func(c world.Config) bool { return !c.Record })
+	c := reseededConfig(t, func(c scenarios.Task) bool { return !c.Record })
 	for _, c.Time = range []time.Duration{0, time.Nanosecond} {
 		k := summaryOfCampaign(t, c).Kept[0]
 		if !errors.As(k.Problem, new(*DivergedError)) {
@@ -119,7 +118,7 @@ func TestStopAtWithoutShrinkingMakesNoFurtherRun(t *testing.T) {
 func TestStopAtEndsLaterRuns(t *testing.T) {
 	c := reseededConfig(t, failsWithRemark)
 	rule := summaryOfCampaign(t, c).Findings[0].Signature
-	c = reseededConfig(t, func(c world.Config) bool {
+	c = reseededConfig(t, func(c scenarios.Task) bool {
 		for c.Seed > 1 && !c.Bounds.Stop.Stopped() {
 			runtime.Gosched()
 		}

@@ -8,6 +8,8 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/cores/world"
 	"raftsim/internal/report/faultname"
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/internal/run/kind"
 	"raftsim/raft"
 	"raftsim/raft/server"
@@ -65,7 +67,7 @@ func (t *Totals) Counters(v *sim.Vocabulary) []Counter {
 		}
 	}
 	if t.Own == nil {
-		for i, s := range world.Situations() {
+		for i, s := range counters.Situations() {
 			all = append(all, Counter{GroupCases, "case_" + underscored(s.Name), c.Situations[i], s.Doc})
 		}
 	}
@@ -297,7 +299,7 @@ func (s *Summary) Work() (steps uint64, virtual time.Duration) {
 }
 
 // Untried returns what runs left out because their consensus core cannot do it.
-func (s *Summary) Untried() (left world.Untried) {
+func (s *Summary) Untried() (left contract.Untried) {
 	for i := range s.Totals {
 		left |= s.Totals[i].Untried
 	}

@@ -12,7 +12,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/further"
 	"raftsim/scenarios"
 )
@@ -40,14 +40,14 @@ func (c *Config) beginWork(ctx context.Context, made *scenarios.Case, res *scena
 	return c.owner.Begin(ctx, aboutSeed(made.Scenario, made.Seed), c.Known.LimitFor(made.Scenario, res, c.Experiments))
 }
 
-// seedTrials is the world.Trials of the run of a seed.
+// seedTrials is the contract.Trials of the run of a seed.
 type seedTrials struct {
 	*further.Work
 	worker *worker
 }
 
 // beginTrials is the scenarios.Supervisor of the runs of a worker.
-func (w *worker) beginTrials(ctx context.Context, index uint64, made *scenarios.Case, res *scenarios.Result) world.Trials {
+func (w *worker) beginTrials(ctx context.Context, index uint64, made *scenarios.Case, res *scenarios.Result) contract.Trials {
 	t, c := w.team, &w.team.config
 	c.Known.Accept(made.Scenario, res, t.today)
 	if res.Verdict == scenarios.Violation {
@@ -63,7 +63,7 @@ func (w *worker) beginTrials(ctx context.Context, index uint64, made *scenarios.
 	return trials
 }
 
-// Next implements world.Trials.
+// Next implements contract.Trials.
 func (s *seedTrials) Next(doing string, most int) bool {
 	goesOn := s.Work.Next(doing, most)
 	s.worker.lacksTrial = s.worker.lacksTrial || !goesOn
@@ -91,7 +91,7 @@ func (s *seedTrials) takeTurn() {
 	stopper{worker: w}.Renew()
 }
 
-// End implements world.Trials.
+// End implements contract.Trials.
 func (s *seedTrials) End() {
 	s.Work.End()
 	s.worker.leaveSeat()

@@ -11,13 +11,14 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
+	"raftsim/scenarios"
 )
 
 // makeTrial makes one further run for a failure, as real servers do, unless it is refused.
-func makeTrial(c world.Config, run func()) {
+func makeTrial(c scenarios.Task, run func()) {
 	failure := checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable", Detail: "planted"}
-	trials := c.BeginTrials(&world.Outcome{Violations: []checker.Violation{failure}})
+	trials := c.BeginTrials(&contract.Outcome{Violations: []checker.Violation{failure}})
 	defer trials.End()
 	if trials.Next("trying", 0) {
 		run()
@@ -27,7 +28,7 @@ func makeTrial(c world.Config, run func()) {
 func TestAFailureThatMayBeKnownIsCutShortByAnInterrupt(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
-	c := reseededConfig(t, func(c world.Config) bool {
+	c := reseededConfig(t, func(c scenarios.Task) bool {
 		interrupt()
 		makeTrial(c, func() {})
 		return true
@@ -42,7 +43,7 @@ func TestAnAbandonedWorkerLetsOtherExperimentsGoOn(t *testing.T) {
 	for _, hangsInTrial := range []bool{true, false} {
 		secondTrial, firstGoesOn := make(chan struct{}), make(chan struct{})
 		goOn := sync.OnceFunc(func() { close(firstGoesOn) })
-		c := reseededConfig(t, func(c world.Config) bool {
+		c := reseededConfig(t, func(c scenarios.Task) bool {
 			switch {
 			case c.Seed == 2:
 				makeTrial(c, func() {
@@ -74,7 +75,7 @@ func TestAnInterruptStopsFurtherRunsInTheirMiddle(t *testing.T) {
 			ctx, interrupt := context.WithCancel(t.Context())
 			defer interrupt()
 			runs := 0
-			c := reseededConfig(t, func(c world.Config) bool {
+			c := reseededConfig(t, func(c scenarios.Task) bool {
 				runs++
 				if runs == last {
 					interrupt()
@@ -95,7 +96,7 @@ func TestAnInterruptStopsFurtherRunsInTheirMiddle(t *testing.T) {
 func TestSimilarRunsAreCounted(t *testing.T) {
 	var isShown atomic.Bool
 	runs := 0
-	c := reseededConfig(t, func(world.Config) bool {
+	c := reseededConfig(t, func(scenarios.Task) bool {
 		runs++
 		for runs == 5 && !isShown.Load() {
 			runtime.Gosched()

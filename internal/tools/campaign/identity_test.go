@@ -8,8 +8,9 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
@@ -84,8 +85,8 @@ type noisy struct{ scenarios.Protocol }
 
 func (p noisy) NewWorld() scenarios.World { return p }
 
-func (noisy) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
-	return &world.Outcome{Violations: []checker.Violation{{Property: checker.Crash, Rule: "noise", Mark: fmt.Sprint("mark ", c.Window)}}}, nil
+func (noisy) Run(_ *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
+	return &contract.Outcome{Violations: []checker.Violation{{Property: checker.Crash, Rule: "noise", Mark: fmt.Sprint("mark ", c.Window)}}}, nil
 }
 
 // roomy is noisy with its own limit of findings.
@@ -156,13 +157,13 @@ func TestThePrintedEntryCoversItsFinding(t *testing.T) {
 }
 
 func TestCountersOfAssertionsAddUpByName(t *testing.T) {
-	assertion := func(name string, count uint64) world.OwnCount {
-		return world.OwnCount{Group: "assertions", Name: name, Count: count}
+	assertion := func(name string, count uint64) counters.OwnCount {
+		return counters.OwnCount{Group: "assertions", Name: name, Count: count}
 	}
 	var totals Totals
-	totals.Add(&scenarios.Result{Own: []world.OwnCount{{Name: "own"}, assertion("b", 1)}})
-	totals.Add(&scenarios.Result{Own: []world.OwnCount{{Name: "own"}, assertion("a", 0), assertion("b", 1)}})
-	if want := []world.OwnCount{{Name: "own"}, assertion("b", 2), assertion("a", 0)}; !slices.Equal(totals.Own, want) {
+	totals.Add(&scenarios.Result{Own: []counters.OwnCount{{Name: "own"}, assertion("b", 1)}})
+	totals.Add(&scenarios.Result{Own: []counters.OwnCount{{Name: "own"}, assertion("a", 0), assertion("b", 1)}})
+	if want := []counters.OwnCount{{Name: "own"}, assertion("b", 2), assertion("a", 0)}; !slices.Equal(totals.Own, want) {
 		t.Errorf("%v", totals.Own)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/store/plaindata"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
@@ -53,7 +53,7 @@ func (p panicsAtTwo) NewWorld() scenarios.World { return worldPanicsAtTwo{p.Prot
 
 type worldPanicsAtTwo struct{ scenarios.World }
 
-func (w worldPanicsAtTwo) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (w worldPanicsAtTwo) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	if c.Seed == 2 {
 		panic("two")
 	}
@@ -99,7 +99,7 @@ type endsAtInterrupt struct {
 
 func (h endsAtInterrupt) NewWorld() scenarios.World { h.World = h.Protocol.NewWorld(); return h }
 
-func (h endsAtInterrupt) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (h endsAtInterrupt) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	if c.Seed == 1 || h.ctx.Err() != nil {
 		<-h.ctx.Done()
 		return nil, &sim.StoppedError{Where: "TestLong"}

@@ -14,8 +14,9 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/internal/run/disk"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
@@ -148,7 +149,7 @@ func TestWriteNewNeverReplaces(t *testing.T) {
 
 // Every number of a run is added up: a counter that is new in a run must be added in totals.go.
 func TestTotalsAddEveryField(t *testing.T) {
-	one := Totals{Own: []world.OwnCount{{Group: "g", Name: "a"}, {Group: "g", Name: "b"}}, Untried: world.UntriedLeases}
+	one := Totals{Own: []counters.OwnCount{{Group: "g", Name: "a"}, {Group: "g", Name: "b"}}, Untried: contract.UntriedLeases}
 	n := uint64(0)
 	visit(reflect.ValueOf(&one).Elem(), func(v reflect.Value) { n++; v.SetUint(n) })
 	if n < 550 {
@@ -171,7 +172,7 @@ func TestTotalsAddEveryField(t *testing.T) {
 
 // The counters of a protocol are added by name, and never to those of another protocol.
 func TestOwnCountsAreAdded(t *testing.T) {
-	own := func(name string, n uint64) Totals { return Totals{Own: []world.OwnCount{{Name: name, Count: n}}} }
+	own := func(name string, n uint64) Totals { return Totals{Own: []counters.OwnCount{{Name: name, Count: n}}} }
 	var sum Totals
 	for n := range uint64(3) {
 		o := own("reads", n+1)

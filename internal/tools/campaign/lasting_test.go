@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -14,7 +14,7 @@ import (
 // reseeded is the register, described like real servers. A function says which runs fail.
 type reseeded struct {
 	scenarios.Protocol
-	fails func(world.Config) bool
+	fails func(scenarios.Task) bool
 }
 
 func (r reseeded) Describe() scenarios.Description {
@@ -33,10 +33,10 @@ func (r reseeded) NewWorld() scenarios.World { return reseededWorld{r.Protocol.N
 
 type reseededWorld struct {
 	scenarios.World
-	fails func(world.Config) bool
+	fails func(scenarios.Task) bool
 }
 
-func (w reseededWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (w reseededWorld) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	o, err := w.World.Run(v, c)
 	if err == nil && w.fails(c) {
 		o.Violations = append(o.Violations, checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable", Detail: "planted"})
@@ -45,7 +45,7 @@ func (w reseededWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, e
 }
 
 // reseededConfig returns a campaign of one seed.
-func reseededConfig(t *testing.T, fails func(world.Config) bool) Config {
+func reseededConfig(t *testing.T, fails func(scenarios.Task) bool) Config {
 	t.Helper()
 	all := scenarios.Builtin()
 	register := all[slices.IndexFunc(all, func(s scenarios.Scenario) bool { return s.Name == "register" })]
@@ -58,7 +58,7 @@ func reseededConfig(t *testing.T, fails func(world.Config) bool) Config {
 }
 
 // keptOf returns the finding of that campaign.
-func keptOf(t *testing.T, shrinkRuns uint64, fails func(world.Config) bool) Kept {
+func keptOf(t *testing.T, shrinkRuns uint64, fails func(scenarios.Task) bool) Kept {
 	t.Helper()
 	c := reseededConfig(t, fails)
 	c.ShrinkRuns = shrinkRuns
@@ -70,17 +70,17 @@ func keptOf(t *testing.T, shrinkRuns uint64, fails func(world.Config) bool) Kept
 }
 
 func TestFileKeepsItsNoiseIfLinesLoseTheFinding(t *testing.T) {
-	if k := keptOf(t, 0, func(world.Config) bool { return true }); k.Written.Case.Base.Noisy {
+	if k := keptOf(t, 0, func(scenarios.Task) bool { return true }); k.Written.Case.Base.Noisy {
 		t.Error("the file has no lines")
 	}
-	if k := keptOf(t, 0, func(c world.Config) bool { return c.Noisy }); !k.Written.Case.Base.Noisy {
+	if k := keptOf(t, 0, func(c scenarios.Task) bool { return c.Noisy }); !k.Written.Case.Base.Noisy {
 		t.Error("the file has lost its finding")
 	}
 }
 
 func TestSimilarRunsAreWithinTheLimitOfASearch(t *testing.T) {
 	var similar atomic.Int64
-	k := keptOf(t, 20, func(c world.Config) bool {
+	k := keptOf(t, 20, func(c scenarios.Task) bool {
 		if slices.ContainsFunc(c.Overrides, func(d sim.Disturbance) bool { return d.Key.Purpose() == 85 }) {
 			similar.Add(1)
 			return false

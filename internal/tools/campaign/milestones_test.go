@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/counters"
 	"raftsim/internal/run/kind"
 )
 
@@ -12,7 +12,7 @@ func TestTotalsDropNoMilestone(t *testing.T) {
 	const names = mostOwn + 2
 	var totals Totals
 	for i := range names {
-		totals.addOwn([]world.OwnCount{{Group: kind.GroupUnlisted, Name: fmt.Sprint(kind.MilestonePrefix, i), Count: 1}})
+		totals.addOwn([]counters.OwnCount{{Group: kind.GroupUnlisted, Name: fmt.Sprint(kind.MilestonePrefix, i), Count: 1}})
 	}
 	all := totals.ownCounters()
 	if last := all[len(all)-1]; len(all) != mostOwn+1 || all[1].Name != "milestone 1" || last.Name != kind.FurtherMilestones || last.Count != 2 {

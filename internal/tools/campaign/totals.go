@@ -4,7 +4,8 @@ import (
 	"slices"
 
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
@@ -18,10 +19,10 @@ type Totals struct {
 	Steps   uint64
 	Virtual uint64 // nanoseconds
 	Stages  workload.Stages
-	Counts  world.Counts
-	Own     []world.OwnCount // counters of another protocol; nil for Raft
-	Fates   [256]sim.Count   // by purpose
-	Untried world.Untried    // left out because the consensus core cannot do it
+	Counts  counters.Counts
+	Own     []counters.OwnCount // counters of another protocol; nil for Raft
+	Fates   [256]sim.Count      // by purpose
+	Untried contract.Untried    // left out because the consensus core cannot do it
 	Exempt  ExemptRuns
 	// Evidence says what runs of real servers or of Go tests have tested.
 	Evidence evidence.Counts
@@ -62,7 +63,7 @@ func (t *Totals) Merge(other *Totals) {
 // mostOwn bounds the counters of a program that puts values into the names of its assertions or milestones.
 const mostOwn = 5000
 
-func (t *Totals) addOwn(own []world.OwnCount) {
+func (t *Totals) addOwn(own []counters.OwnCount) {
 	if t.Own == nil {
 		t.Own = slices.Clone(own)
 		return
@@ -72,7 +73,7 @@ func (t *Totals) addOwn(own []world.OwnCount) {
 			if !kind.HasOwnNames(c.Group) {
 				panic("campaign: numbers of two protocols are added: " + c.Name + " is of only one")
 			}
-			i = slices.IndexFunc(t.Own, func(o world.OwnCount) bool { return o.Name == c.Name })
+			i = slices.IndexFunc(t.Own, func(o counters.OwnCount) bool { return o.Name == c.Name })
 		}
 		if i >= 0 {
 			t.Own[i].Count += c.Count
@@ -85,9 +86,9 @@ func (t *Totals) addOwn(own []world.OwnCount) {
 }
 
 // addFurther counts a milestone whose name has found no room.
-func (t *Totals) addFurther(c world.OwnCount) {
+func (t *Totals) addFurther(c counters.OwnCount) {
 	c.Name = kind.FurtherMilestones
-	if at := slices.IndexFunc(t.Own, func(o world.OwnCount) bool { return o.Name == c.Name }); at >= 0 {
+	if at := slices.IndexFunc(t.Own, func(o counters.OwnCount) bool { return o.Name == c.Name }); at >= 0 {
 		t.Own[at].Count += c.Count
 	} else {
 		t.Own = append(t.Own, c)

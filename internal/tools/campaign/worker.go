@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -52,7 +52,7 @@ const abandoned = math.MaxUint64
 // work makes runs until there are none left. Then it tells the collector that it leaves.
 func (w *worker) work(ctx context.Context) {
 	t := w.team
-	cat := t.config.catalogueFor(ForSeeds).Supervised(func(made *scenarios.Case, res *scenarios.Result) world.Trials {
+	cat := t.config.catalogueFor(ForSeeds).Supervised(func(made *scenarios.Case, res *scenarios.Result) contract.Trials {
 		return w.beginTrials(ctx, w.index, made, res)
 	})
 	runner := scenarios.NewRunner(cat)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/raft/client"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
@@ -64,7 +64,7 @@ type outcome struct {
 	// times: durations of operations that began and ended during the measurement, sorted.
 	times []time.Duration
 	// all: the same operations and those that were given up, in the order of their ends.
-	all      []world.Metered
+	all      []contract.Metered
 	length   time.Duration
 	clients  client.Counters
 	result   *scenarios.Result
@@ -82,8 +82,8 @@ type collector struct {
 	lastEnd sim.Time
 }
 
-// Operation implements world.Meter.
-func (c *collector) Operation(o world.Metered) {
+// Operation implements contract.Meter.
+func (c *collector) Operation(o contract.Metered) {
 	if o.To < c.from || o.To > c.to {
 		return
 	}
@@ -108,7 +108,7 @@ func (c *collector) Operation(o world.Metered) {
 	}
 }
 
-// Ended implements world.Meter.
+// Ended implements contract.Meter.
 func (c *collector) Ended(clients client.Counters) { c.out.clients = clients }
 
 // run runs a case and measures the operations for whose text wanted returns true. A nil wanted
@@ -132,7 +132,7 @@ func (b *bench) run(o scenarios.Options, wanted func(text string) bool, lines ..
 }
 
 // runCase adds the disturbances of the lines to a case and runs it. Each of them must strike.
-func (b *bench) runCase(c *scenarios.Case, m world.Meter, lines ...string) (*scenarios.Result, error) {
+func (b *bench) runCase(c *scenarios.Case, m contract.Meter, lines ...string) (*scenarios.Result, error) {
 	v, err := b.catalogue.Vocabulary(c.Scenario)
 	if err != nil {
 		return nil, err

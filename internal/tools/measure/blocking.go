@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 )
 
 func makeBlocking(b *bench) (*Table, error) {
@@ -58,7 +58,7 @@ const calmRow = "no fault"
 
 // blocked returns the figures of the operations on other keys that began before the slowest
 // operation ended.
-func blocked(all []world.Metered, usual time.Duration) []int64 {
+func blocked(all []contract.Metered, usual time.Duration) []int64 {
 	slowest := all[0]
 	for _, o := range all {
 		if o.To.Sub(o.From) > slowest.To.Sub(slowest.From) {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"raftsim/internal/cores/world"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/contract"
 	"raftsim/sim"
 )
 
@@ -55,7 +55,7 @@ func TestLatenciesWithoutConflicts(t *testing.T) {
 
 // An operation counts if it ends after the loss, also if it gets no answer until the end.
 func TestLongestWait(t *testing.T) {
-	operations := []world.Metered{{From: 0, To: 50}, {From: 50, To: 80}, {From: 100, To: 200, Unknown: true}, {From: 160, To: 300}}
+	operations := []contract.Metered{{From: 0, To: 50}, {From: 50, To: 80}, {From: 100, To: 200, Unknown: true}, {From: 160, To: 300}}
 	for to, want := range map[sim.Time]time.Duration{110: 30, 150: 50} {
 		if got := longestWait(operations, 65, to); got != want {
 			t.Errorf("until %d: %d, want %d", to, got, want)

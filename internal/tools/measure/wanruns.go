@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/run/stage"
 	"raftsim/raft/client"
 	"raftsim/scenarios"
@@ -87,15 +87,15 @@ func (w *wideArea) newCase(p protocol, l load, seed uint64) (*scenarios.Case, er
 }
 
 // siteMeter keeps the operations of a run by the sites of their clients, in the order of their ends.
-type siteMeter [][]world.Metered
+type siteMeter [][]contract.Metered
 
-// Operation implements world.Meter.
-func (m siteMeter) Operation(o world.Metered) {
+// Operation implements contract.Meter.
+func (m siteMeter) Operation(o contract.Metered) {
 	site := o.Client % uint64(len(m))
 	m[site] = append(m[site], o)
 }
 
-// Ended implements world.Meter.
+// Ended implements contract.Meter.
 func (siteMeter) Ended(client.Counters) {}
 
 // operations makes one run, which must pass, and returns its operations.
@@ -166,7 +166,7 @@ func (w *wideArea) outages(p protocol, lost loss) ([]int64, error) {
 
 // longestWait returns the longest duration of the operations that end after from. It counts no time
 // after to.
-func longestWait(operations []world.Metered, from, to sim.Time) (longest time.Duration) {
+func longestWait(operations []contract.Metered, from, to sim.Time) (longest time.Duration) {
 	for _, o := range operations {
 		if o.To > from {
 			longest = max(longest, min(o.To, to).Sub(o.From))

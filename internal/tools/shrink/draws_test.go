@@ -7,7 +7,8 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/world"
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/counters"
 	"raftsim/internal/run/stage"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -24,7 +25,7 @@ const optionalPurpose sim.Purpose = 80
 
 func (optional) Name() string                          { return "optional" }
 func (optional) Take(o *scenarios.Options)             { *o = scenarios.Options{} }
-func (optional) Counters() []world.OwnCount            { return nil }
+func (optional) Counters() []counters.OwnCount         { return nil }
 func (o optional) NewWorld() scenarios.World           { return o }
 func (optional) Form() string                          { return "options" }
 func (optional) Append(dst []byte, v sim.Value) []byte { return append(append(dst, '+'), v.Text...) }
@@ -41,7 +42,7 @@ func (o optional) NewVocabulary(...sim.Spec) (*sim.Vocabulary, error) {
 	})
 }
 
-func (o optional) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (o optional) Run(_ *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
 	for _, d := range c.Overrides {
 		for _, word := range d.Value.Text {
 			if l, listens := c.Subjects.(sim.OptionListener); listens && d.Key.Subject().Epoch != 9 {
@@ -51,9 +52,9 @@ func (o optional) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error)
 	}
 	has := optionsIn(c.Overrides)
 	if slices.ContainsFunc(o.needs, func(need string) bool { return !slices.Contains(has, need) }) {
-		return new(world.Outcome), nil
+		return new(contract.Outcome), nil
 	}
-	return &world.Outcome{Violations: []checker.Violation{{Property: checker.Linearizability, Rule: "not-linearizable"}}}, nil
+	return &contract.Outcome{Violations: []checker.Violation{{Property: checker.Linearizability, Rule: "not-linearizable"}}}, nil
 }
 
 func optionsIn(lines []sim.Disturbance) (all []string) {

@@ -1,9 +1,4 @@
-package watch
-
-import (
-	"raftsim/raft/client"
-	"raftsim/raft/front"
-)
+package counters
 
 // strategies is the number of ways in which requests reach the leader (world.Strategy).
 const strategies = 7
@@ -73,35 +68,5 @@ func (c *RoutingCounts) numbers() []Number {
 		{"routing", "members_met", &c.ServersMet, "a client was redirected to a server that was not on its list"},
 		{"routing", "member_directory", &c.DirectoryReads, "a client read the operator's directory, because its servers no longer answered"},
 		{"routing", "front_member_lists", &c.FrontLists, "a front received a new list of members"},
-	}
-}
-
-// addFront adds the counters of a front between two outages.
-func (c *RoutingCounts) addFront(n *front.Counters) {
-	c.FrontRedirects += n.Redirects
-	c.FrontResent += n.Resent
-	c.FrontHeld += n.Held
-	c.FrontExpired += n.Expired
-	c.FrontDisplaced += n.Displaced
-	c.Strays += n.Strays
-	c.LeadersGone += n.Gone
-	c.QueueRefused += n.Refused
-	c.FrontLists += n.Learnt
-}
-
-// addClient adds the counters of a client. registry says that the client asks a registry for the
-// leader.
-func (c *RoutingCounts) addClient(n *client.Counters, directoryReads uint64, strategy uint8, registry bool) {
-	c.Requests[strategy] += n.Attempts
-	c.Bounced += n.Bounced
-	c.Lookups += n.Lookups
-	c.LookupTimeouts += n.LookupTimeouts
-	c.Misled += n.Misled
-	c.Rereads += n.Rereads
-	c.ListsLearnt += n.Learnt
-	c.ServersMet += n.Met
-	c.DirectoryReads += directoryReads
-	if registry {
-		c.RegistryStale += n.Misled
 	}
 }

@@ -1,4 +1,4 @@
-package watch
+package counters
 
 // Situation is an event in a cluster that its users have to understand. Situations are counted in
 // every run with watchers, and do not affect it.

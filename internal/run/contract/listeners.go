@@ -1,0 +1,67 @@
+package contract
+
+import (
+	"raftsim/internal/run/counters"
+	"raftsim/raft/client"
+	"raftsim/sim"
+)
+
+// Narrator receives a run as text for people. One line has the actions of a server or a client at
+// one point in virtual time. A picture of all logs follows where the logs matter. Telling does not
+// affect the run, and costs nothing without a Narrator.
+type Narrator interface {
+	// Tell receives a line without its line end. The line is reused after the call.
+	Tell(line []byte)
+}
+
+// EventNarrator is a Narrator that also receives each event by itself. The lines of Tell are for
+// people: they join events of several processes, and break long ones.
+type EventNarrator interface {
+	Narrator
+	// Event receives the actions of one process at one point in virtual time. Process 0 is the run
+	// itself. The text is reused after the call.
+	Event(at sim.Time, proc sim.ProcID, text []byte)
+}
+
+// SituationNarrator is an EventNarrator that also receives the situations which the lines of Tell
+// mention, each after the event that caused it.
+type SituationNarrator interface {
+	EventNarrator
+	Situation(at sim.Time, proc sim.ProcID, what counters.Situation)
+}
+
+// A line looks like this:
+//
+//	0.302141  n1          appends 3/t1 (c1#2 put k0); sends 3/t1 to n2, n3 (cut off)  [situation]
+//	0.304012  n2 n4       stores 3/t1
+//
+// It has the time in seconds, the process, and its actions in order. If several processes do the
+// same one after the other, they share a line with the time of the first. Entries are named by
+// index and term, and operations by client and number. The name of a write also stands for the
+// value that it wrote. The situations that the line caused stand at its end (situations.go), except
+// everyday ones. A line with "!" is a disturbance that struck, as in the overrides of a case.
+//
+// A picture has one row per server:
+//
+//	             1 2 3 4
+//	n1  t2  leads  1 1 2|2
+//	n2  t1  down   1 1|1
+//
+// The row has the server's term and role, and the term of every entry in its log. Behind the bar
+// are the entries that the server does not know to be committed.
+
+// Meter receives every operation of a client when it is over, and the counters of all clients at
+// the end. It takes no part in the run.
+type Meter interface {
+	Operation(o Metered)
+	Ended(clients client.Counters)
+}
+
+// Metered is an operation. It lasts from the moment at which its client is ready to send it until
+// its answer.
+type Metered struct {
+	Client, Seq uint64
+	Choice      int64 // the application's number for the operation
+	From, To    sim.Time
+	Unknown     bool // the client gave it up at To
+}
