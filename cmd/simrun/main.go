@@ -10,4 +10,4 @@ import (
 	"raftsim/internal/command"
 )
 
-func main() { os.Exit(command.Main(nil, os.Args[1:], os.Stdout, os.Stderr)) }
+func main() { os.Exit(command.Main(os.Args[1:], os.Stdout, os.Stderr)) }

@@ -77,10 +77,6 @@ func (s *source) packSubject(cmd *cobra.Command, w *bundle.Writer) error {
 	switch {
 	case s.cluster != "":
 		return s.packCluster(cmd, w, s.cluster)
-	case s.wasm != nil && s.program == "" && isFile(clusterfile.FileName):
-		return s.packCluster(cmd, w, clusterfile.FileName)
-	case s.wasm != nil:
-		return errors.New("a bundle cannot have a WebAssembly program: give --cluster, or the packages of Go tests")
 	case s.forCluster != "":
 		return s.needsCluster()
 	}
@@ -102,8 +98,8 @@ func (s *source) packCluster(cmd *cobra.Command, w *bundle.Writer, path string) 
 
 // openBundled is Open with --bundle. It never falls back to the source, or to another subject.
 func (s *source) openBundled(r subject.Request, b *bundle.Bundle) (*subject.Subject, error) {
-	if s.cluster != "" || s.program != "" {
-		return nil, errors.New("--bundle names what the command tests: leave out --cluster and --program")
+	if s.cluster != "" {
+		return nil, errors.New("--bundle names what the command tests: leave out --cluster")
 	} else if s.debug.place != "" {
 		return nil, bundle.ErrDebug
 	}

@@ -56,7 +56,7 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 	call := subject.Call{GoScenarios: c.goScenarios, Rebuild: c.rebuild}
 	if s.bundled != nil {
 		call.Arguments = s.bundle.Arguments()
-	} else if s.wasm == nil || path != clusterfile.FileName {
+	} else {
 		call.Arguments = []string{cluster.FlagCluster, path}
 	}
 	call.Arguments = append(append(call.Arguments, c.flags()...), s.cover.arguments()...)

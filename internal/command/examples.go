@@ -22,8 +22,7 @@ func (s *source) Help(cmd *cobra.Command) (h subject.Help) {
 	case cmd.Root().Name():
 		h.Example("Find flaky failures of your Go tests.", "test ./... --runs 100")
 		h.Example("Write a cluster.toml for your server.", "init cluster")
-		h.Group("What a command tests", "cluster", "bundle", "program")
-		return h
+		h.Group("What a command tests", "cluster", "bundle")
 	case "test":
 		return s.testHelp()
 	case "bundle":
@@ -31,11 +30,9 @@ func (s *source) Help(cmd *cobra.Command) (h subject.Help) {
 		h.Example("Pack Go tests, with and without the race detector.", "bundle -o bundle.tar.gz --race ./...")
 		h.Group(servers, slices.Concat(search, coverage)...)
 		h.Group("Go tests", testBuildFlags...)
-		return h
 	case "cluster":
 		h.Example("Describe the server of this module.", "init cluster")
 		h.Example("Write a sample that runs as it is.", "init cluster demo --sample")
-		return h
 	case "init":
 		h.Example("Write a cluster.toml for your server.", "init cluster")
 		h.Group("Real servers of the jobs", search...)
@@ -53,26 +50,18 @@ func (s *source) Help(cmd *cobra.Command) (h subject.Help) {
 		h.Group(ofSeedFile, "cluster", "server-version", "server-dir", "env", "bundle")
 	case "bisect":
 		h.Group(servers, "cluster")
-	default:
-		return h
 	}
-	h.Group("WebAssembly", "program")
 	return h
 }
 
 func (s *source) testHelp() (h subject.Help) {
 	h.Example("Run the tests of a module with 100 seeds.", "test ./... --runs 100")
-	engine, condition := "", ""
-	if s.wasm != nil {
-		engine, condition = " --native", " (with --native)"
-		h.Group("Both engines", wasmFlags...)
-	}
-	h.Example("Search for five minutes in one test, with the race detector.", "test . -run TestVote -race --time 5m"+engine)
-	h.Group("Tests"+condition, "run", "skip", "short", "tags", "cgo", "linker-flags", "memory",
+	h.Example("Search for five minutes in one test, with the race detector.", "test . -run TestVote -race --time 5m")
+	h.Group("Tests", "run", "skip", "short", "tags", "cgo", "linker-flags", "memory",
 		"env", "parallel", "cpu", "shuffle", "timeout", "clock-takes-time", "user", "bundle")
-	h.Group("Runs"+condition, "runs", "seed", "time", "shard", "max-delay", "workers", "put-last", "hang", "failfast")
-	h.Group("Verdict"+condition, "race", "leaks", "known", "allow-timing", "may-skip")
-	h.Group("Output"+condition, "out", "shrink", "json", "format", "verbose")
-	h.Group("Store"+condition, "store", "night", "build", "checkpoint")
+	h.Group("Runs", "runs", "seed", "time", "shard", "max-delay", "workers", "put-last", "hang", "failfast")
+	h.Group("Verdict", "race", "leaks", "known", "allow-timing", "may-skip")
+	h.Group("Output", "out", "shrink", "json", "format", "verbose")
+	h.Group("Store", "store", "night", "build", "checkpoint")
 	return h
 }

@@ -15,12 +15,12 @@ import (
 
 // flags are the flags that select and change the servers.
 type flags struct {
-	cluster, program string
-	serverArgs       []string
-	settings         []string
-	env              []string // of Go tests
-	cover            covering
-	debug            debugging
+	cluster    string
+	serverArgs []string
+	settings   []string
+	env        []string // of Go tests
+	cover      covering
+	debug      debugging
 
 	choices    clusterfile.Choices // nil before check
 	forCluster string              // the name of a given flag that needs a cluster.toml, or ""
@@ -76,12 +76,7 @@ func (f *flags) check(cmd *cobra.Command) error {
 	if f.debug.place != "" && makesRuns(cmd) {
 		f.forCluster = "--debug"
 	}
-	switch {
-	case f.program != "" && f.cluster != "":
-		return errors.New("give --cluster or --program, not both")
-	case f.program != "" && f.forCluster != "":
-		return f.needsCluster()
-	case slices.Contains(f.serverArgs, ""):
+	if slices.Contains(f.serverArgs, "") {
 		return errors.New("--server-arg: name an argument for the servers, like --server-arg=--no-sync")
 	}
 	if err := f.cover.check(cmd); err != nil {

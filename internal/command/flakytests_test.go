@@ -327,7 +327,6 @@ func TestLikeGoTest(t *testing.T) {
 	} {
 		simrun(t, cli.ExitUsage, line, part)
 	}
-	command(t, cli.ExitUsage, "test -json", "takes no --json without --native")
 
 	actions := actionsOf(t, cli.ExitViolation, "--shrink 0 -run Passes|Skips|Silent|Fatal")
 	want := []string{

@@ -24,17 +24,16 @@ import (
 type helpPage struct {
 	command string // "init cluster", or "" for the program
 	text    string
-	wasm    *WebAssembly // nil for simrun
+	isWasm  bool         // of simrun-hosted
 	opened  *bundle.Flag // if not nil, the command gets this bundle and need not open one
 }
 
 // helpPages returns the helps of all commands of simrun and simrun-hosted. A command with a short help has two pages.
 func helpPages(t *testing.T) (all []helpPage) {
-	noProgram := func(string, bool) (*subject.Subject, error) { return new(subject.Subject), nil }
-	for _, wasm := range []*WebAssembly{nil, {Open: noProgram}} {
+	for _, isWasm := range []bool{false, true} {
 		var visit func(cmd *cobra.Command)
 		visit = func(cmd *cobra.Command) {
-			page := helpPage{command: strings.TrimSpace(strings.TrimPrefix(cmd.CommandPath(), "simrun")), wasm: wasm}
+			page := helpPage{command: strings.TrimSpace(strings.TrimPrefix(cmd.CommandPath(), "simrun")), isWasm: isWasm}
 			page.text = page.output(t, page.command+" --help")
 			all = append(all, page)
 			if full := page.output(t, "help "+page.command); full != page.text {
@@ -46,7 +45,7 @@ func helpPages(t *testing.T) (all []helpPage) {
 			}
 		}
 		var root *cobra.Command
-		helpPage{wasm: wasm}.run(func(r *cobra.Command) { root = r }, "version", io.Discard, io.Discard)
+		helpPage{isWasm: isWasm}.run(func(r *cobra.Command) { root = r }, "version", io.Discard, io.Discard)
 		visit(root)
 	}
 	return all
@@ -54,13 +53,13 @@ func helpPages(t *testing.T) (all []helpPage) {
 
 // changedSource lets a test see and change the commands.
 type changedSource struct {
-	*source
+	subject.Source
 	change func(root *cobra.Command)
 	opened *bundle.Flag
 }
 
 func (s changedSource) Extend(root *cobra.Command, given *bundle.Flag, run func(subject.Campaign) error) {
-	s.source.Extend(root, given, run)
+	s.Source.Extend(root, given, run)
 	if s.opened != nil {
 		*given = *s.opened
 	}
@@ -73,7 +72,11 @@ var builtinCatalogue = sync.OnceValue(func() *scenarios.Catalogue { return must(
 
 // run runs a command line in the program of the page. change may be nil.
 func (p helpPage) run(change func(root *cobra.Command), line string, stdout, stderr io.Writer) int {
-	options := cli.Options{Name: "simrun", Source: changedSource{source: newSource(p.wasm), change: change, opened: p.opened}}
+	var source subject.Source = newSource()
+	if p.isWasm {
+		source = &WebAssembly{Program: func(string, bool) (*subject.Subject, error) { return new(subject.Subject), nil }}
+	}
+	options := cli.Options{Name: "simrun", Source: changedSource{Source: source, change: change, opened: p.opened}}
 	return cli.MainOf(builtinCatalogue(), options, strings.Fields(line), stdout, stderr)
 }
 
@@ -120,7 +123,7 @@ func TestHelpsBeginWithExamplesThatParse(t *testing.T) {
 }
 
 func TestShortHelpsFitAScreenAndLeadToAll(t *testing.T) {
-	for _, page := range []helpPage{{}, {wasm: new(WebAssembly)}} {
+	for _, page := range []helpPage{{}, {isWasm: true}} {
 		var root *cobra.Command
 		page.run(func(r *cobra.Command) { root = r }, "version", io.Discard, io.Discard)
 		campaign, _, _ := root.Find([]string{"campaign"})
@@ -168,7 +171,7 @@ func TestShortHelpsOfferOnlyWhatAUsersProgramHas(t *testing.T) {
 
 // Each of these commands checks all its flags. Most then fail at once, because PATH lacks the go command.
 var linesForFlags = map[string]string{
-	"": "--version", "init": "init ci github --cluster .", "init cluster": "init cluster demo", "test": "test --native",
+	"": "--version", "init": "init ci github --cluster .", "init cluster": "init cluster demo", "test": "test",
 	"campaign": "campaign calm --cluster .", "run": "run calm --cluster .", "list": "list --cluster .",
 	"replay": "replay lost.seed", "shrink": "shrink lost.seed", "explain": "explain lost.seed", "view": "view lost.seed",
 	"likelihood": "likelihood lost.seed", "bisect": "bisect lost.seed --good HEAD", "export": "export lost.seed",
@@ -222,7 +225,7 @@ func TestHelpsListOnlyFlagsThatAreTaken(t *testing.T) {
 	must(0, os.WriteFile("tests.seed", []byte(ofTests), 0o644))
 	pages := helpPages(t)
 	for _, page := range pages {
-		if page.wasm != nil && page.command != "test" {
+		if page.isWasm && page.command != "test" {
 			continue // only --program is new there
 		}
 		for _, flag := range listedFlag.FindAllStringSubmatch(page.text, -1) {

@@ -12,7 +12,6 @@ import (
 	"sync"
 	"testing"
 
-	"raftsim/internal/command/subject"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
@@ -21,23 +20,24 @@ import (
 	"raftsim/scenarios/servers"
 )
 
-// run is simrun-hosted without its second engine. So ./cluster.toml needs no flag.
+// run is simrun. It adds --cluster for ./cluster.toml, unless the command has its subject from elsewhere.
 func run(args []string, stdout, stderr io.Writer) int {
-	missing := func(string, bool) (*subject.Subject, error) {
-		return nil, errors.New("these tests have no WebAssembly")
+	namesSubject := regexp.MustCompile(`^(--cluster.*|test|init|replay|.*\.(seed|record))$`).MatchString
+	if isFile("cluster.toml") && !slices.ContainsFunc(args, namesSubject) {
+		args = slices.Concat([]string{"--cluster", "."}, args)
 	}
-	return Main(&WebAssembly{Open: missing}, args, stdout, stderr)
+	return Main(args, stdout, stderr)
 }
 
-func runSimrun(args []string, stdout, stderr io.Writer) int { return Main(nil, args, stdout, stderr) }
+func runSimrun(args []string, stdout, stderr io.Writer) int { return Main(args, stdout, stderr) }
 
-// command runs simrun-hosted, which must end with this exit code and write these parts.
+// command calls run, which must end with this exit code and write these parts.
 func command(t *testing.T, code int, line string, parts ...string) string {
 	t.Helper()
 	return outputOf(t, run, code, line, parts)
 }
 
-// simrun is command for simrun.
+// simrun is command without a further flag.
 func simrun(t *testing.T, code int, line string, parts ...string) string {
 	t.Helper()
 	return outputOf(t, runSimrun, code, line, parts)

@@ -74,7 +74,7 @@ func TestNativeTests(t *testing.T) {
 		"withc/c.go": "package withc\n\nimport \"C\"\n", "usesc/a_test.go": "package usesc\n\nimport _ \"mine/withc\"\n",
 	})
 	must(0, os.Truncate("large", gotest.ModuleRoom+1))
-	const test = "test --native ./store "
+	const test = "test ./store "
 	command(t, cli.ExitPass, test+"--run Machine --runs 2 -v", "ok    mine/store  2 seeds, 20m0", "1 passed", "without cgo: a_windows_test.go", "files beyond that: 1, such as ")
 	if text := string(must(os.ReadFile("fixtures/a.txt"))); text != "real\n" {
 		t.Errorf("the real file has %q", text)
@@ -100,7 +100,7 @@ func TestNativeTests(t *testing.T) {
 			t.Error(out)
 		}
 	}
-	command(t, cli.ExitUsage, "test --native ./usesc", "the package mine/withc needs cgo")
+	command(t, cli.ExitUsage, "test ./usesc", "the package mine/withc needs cgo")
 }
 
 // commandIn returns the arguments of the first command with a name in an output. Only -v prints the command replay;

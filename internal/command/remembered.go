@@ -86,7 +86,7 @@ func (m *remembered) undoneBy(given []string) bool {
 // findCluster returns the cluster.toml of the seed file. The path that the file remembers, or else the name cluster.toml, may
 // begin at the current folder or at a folder above the file. A run with the servers of another project could pass by
 // mistake. So if both lead to a file, they must agree, unless the current folder is the default.
-func (m *remembered) findCluster(hereIsDefault bool) (string, error) {
+func (m *remembered) findCluster() (string, error) {
 	name := cmp.Or(m.cluster, clusterfile.FileName)
 	above := ""
 	for _, folder := range foldersAbove(m.file) {
@@ -96,14 +96,12 @@ func (m *remembered) findCluster(hereIsDefault bool) (string, error) {
 	}
 	var problem string
 	switch {
-	case isFile(name) && (above == "" || hereIsDefault || sameFile(name, above)):
+	case isFile(name) && (above == "" || sameFile(name, above)):
 		return name, nil
 	case isFile(name):
 		problem = fmt.Sprintf("the file can be for the servers of %s or of %s: name one with --cluster", name, above)
 	case above != "":
 		return above, nil
-	case hereIsDefault && isFile(clusterfile.FileName):
-		return clusterfile.FileName, nil
 	default:
 		problem = fmt.Sprintf("the file is for real servers, and there is no %s here or above it: name their file with --cluster", name)
 	}

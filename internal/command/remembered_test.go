@@ -46,7 +46,6 @@ func TestSeedFilesRememberFlags(t *testing.T) {
 	command(t, cli.ExitPass, "replay . --search 7 --cover cover.out --setting folder=/data", "2 seed files: 2 pass")
 	edit("b.seed", "--setting=folder", "--setting=place")
 	command(t, cli.ExitUsage, "explain b.seed", `b.seed remembers: --setting: cluster.toml has no setting "place"`)
-	command(t, cli.ExitUsage, "--program . --faults kill list", "--faults needs a cluster.toml")
 	edit("b.seed", "--setting=place", "--seting=place")
 	head, _, _ := strings.Cut(string(must(os.ReadFile("b.seed"))), "--seting")
 	command(t, cli.ExitUsage, "explain b.seed", fmt.Sprintf("b.seed:%d: --seting is not a flag", 1+strings.Count(head, "\n")), "--setting")

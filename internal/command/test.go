@@ -2,7 +2,6 @@ package command
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -25,12 +24,12 @@ import (
 
 // testCommand is the command test with its flags.
 type testCommand struct {
-	flags                 gotest.Flags
-	native, verbose, json bool
-	seeds                 string // as typed
-	seed, runs            uint64
-	campaign              subject.Campaign
-	runCampaign           func(subject.Campaign) error
+	flags         gotest.Flags
+	verbose, json bool
+	seeds         string // as typed
+	seed, runs    uint64
+	campaign      subject.Campaign
+	runCampaign   func(subject.Campaign) error
 
 	bundle    *bundle.Flag
 	cmd       *cobra.Command
@@ -46,14 +45,11 @@ A deadlock is a failure, and with -race so is a data race.
 After a panic, a hang or an exit, the other tests still run. The exit code is 3 if no package runs a test, if a test cannot run,
 or if TestMain exits before the tests, unless --may-skip declares that.
 
-`
+The tests run on the simulated Linux of real servers, which needs Linux on amd64 or arm64.`
 
 const usualShrink, usualPutLast = 20 * time.Second, 5 * time.Second
 
 const usualExperiments = further.Limit(time.Minute)
-
-// wasmFlags are the flags that tests take as WebAssembly.
-var wasmFlags = []string{"native", "seed", "runs", "verbose", "run", "skip", "may-skip", "short", "timeout"}
 
 const (
 	forCoverage   = "for coverage, run go test"
@@ -80,13 +76,12 @@ var idleFlags = [...]struct {
 	{name: "mod", values: []string{"readonly", "vendor"}, why: "the command never changes go.mod, and uses the folder vendor if the module has one"},
 }
 
-// newTest returns the command test. root has the command campaign.
-func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *cobra.Command {
-	t := &testCommand{runCampaign: run, bundle: s.bundle}
+// define makes the command, with the flags that both engines have. run is called after they are parsed.
+func (t *testCommand) define(help string, run func() error) {
 	t.cmd = &cobra.Command{
 		Use:     "test [PACKAGES]",
 		Short:   "Run Go tests in virtual time, and find those that are flaky",
-		Long:    testHelp + "The tests run on the simulated Linux of real servers, which needs Linux on amd64 or arm64.",
+		Long:    help,
 		GroupID: subject.GroupOwnCode,
 		// RunE parses the flags, after it has translated Go's spelling.
 		DisableFlagParsing: true,
@@ -97,8 +92,8 @@ func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *
 			if help, _ := cmd.Flags().GetBool("help"); help {
 				return cmd.Help()
 			}
-			t.out, t.flags.Env = cmd.OutOrStdout(), s.env
-			return t.run(s.wasm)
+			t.out = cmd.OutOrStdout()
+			return run()
 		},
 	}
 	flags := t.cmd.Flags()
@@ -106,19 +101,28 @@ func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *
 		long := map[string]string{"v": "verbose", "h": "help", "count": "runs", "p": "workers", "seeds": "seed"} // Go's flags take --v too
 		return pflag.NormalizedName(cmp.Or(long[name], name))
 	})
-	t.flags.Add(flags)
 	flags.StringArrayVar(&t.flags.MaySkip, "may-skip", nil,
 		"let the TestMain of `PKG[=TEXT]` exit before its tests: silently, or with TEXT in its last line; repeatable")
-	flags.BoolVar(&t.native, "native", false, "run the tests on the simulated Linux of real servers")
 	flags.StringVar(&t.seeds, "seed", "1", "the first `seed`: a number, a commit hash, or random; or a range A-B; --seeds is the same")
 	flags.Uint64Var(&t.runs, "runs", 1, "number of seeds; -count is the same")
+	flags.BoolVarP(&t.verbose, "verbose", "v", false, "print the whole output of each run")
+}
+
+// newTest returns the command test. root has the command campaign.
+func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *cobra.Command {
+	t := &testCommand{runCampaign: run, bundle: s.bundle}
+	t.define(testHelp, func() error {
+		t.flags.Env = s.env
+		return t.run()
+	})
+	flags := t.cmd.Flags()
+	t.flags.Add(flags)
 	flags.DurationVar(&t.campaign.Time, "time", 0, "start no new seed after this long; without --runs, only this ends the command")
 	flags.DurationVar(&t.campaign.Shrink, "shrink", usualShrink, "search this long for a smaller case of each failure; 0 for no search")
 	t.campaign.Experiments = usualExperiments
 	flags.Var(&t.campaign.Experiments, "experiments", "look this long for the class of each failure; off, or all for no limit")
 	flags.DurationVar(&t.campaign.Hang, "hang", 0, "give up a run that takes longer, and go on with the other tests (exit code 70); 0 for no limit")
 	flags.DurationVar(&t.campaign.PutLast, "put-last", usualPutLast, "if a test takes more CPU time, the others get all their seeds first; 0 keeps the order")
-	flags.BoolVarP(&t.verbose, "verbose", "v", false, "print the whole output of each run")
 	flags.BoolVar(&t.json, "json", false, "print the events of go test -json")
 	for _, idle := range idleFlags {
 		flags.String(idle.name, idle.values[0], "")
@@ -131,12 +135,6 @@ func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *
 	ofCampaign, _, _ := root.Find([]string{"campaign"})
 	for _, name := range [...]string{"workers", "out", "shard", "known", "store", "night", "build", "checkpoint"} {
 		flags.AddFlag(ofCampaign.Flag(name))
-	}
-	if s.wasm == nil {
-		flags.Lookup("native").Hidden = true
-	} else {
-		t.cmd.Long = testHelp + "The tests run as WebAssembly, without delays and seed files. With --native, they run on the simulated Linux of real servers, " +
-			"which needs Linux on amd64 or arm64. A seed is another run there."
 	}
 	return t.cmd
 }
@@ -190,7 +188,7 @@ func (t *testCommand) checkArgs() error {
 }
 
 // run runs the tests of the packages that the command line names.
-func (t *testCommand) run(wasm *WebAssembly) error {
+func (t *testCommand) run() error {
 	if err := cmp.Or(refuseInherited(t.cmd, t.cmd.CommandPath(), "env", "format", "race", "bundle"), t.flags.Check(), t.flags.CheckEnvironment()); err != nil {
 		return err
 	}
@@ -202,29 +200,10 @@ func (t *testCommand) run(wasm *WebAssembly) error {
 	if err := t.readSeeds(); err != nil {
 		return err
 	}
-	if wasm == nil || t.native {
-		t.showStatus()
-		err := t.runNative()
-		t.endStatus()
-		return t.buildFailed(err)
-	}
-	var err error
-	t.cmd.Flags().Visit(func(f *pflag.Flag) {
-		if !slices.Contains(wasmFlags, f.Name) {
-			err = fmt.Errorf("%s takes no --%s without --native", t.cmd.CommandPath(), f.Name)
-		}
-	})
-	if err != nil {
-		return err
-	}
-	packages, untested, err := t.packages()
-	if err == nil {
-		err = t.compileUntested(context.Background(), untested)
-	}
-	if err != nil {
-		return t.buildFailed(err)
-	}
-	return (&tester{testCommand: t, engine: wasm.Tests}).testAll(packages)
+	t.showStatus()
+	err := t.runNative()
+	t.endStatus()
+	return t.buildFailed(err)
 }
 
 // readSeeds sets the first seed, the number of runs, and the seeds of the campaign.
@@ -275,9 +254,6 @@ func (t *testCommand) program() string {
 // repetition returns the command that makes one run again.
 func (t *testCommand) repetition(p Package, seed uint64, flags gotest.Flags) string {
 	words := []string{t.program(), "test", p.Name, fmt.Sprint("--seed ", seed)}
-	if t.native {
-		words = append(words, "--native")
-	}
 	for _, flag := range flags.Given() {
 		name, value, _ := strings.Cut(flag, "=")
 		words = append(words, "--"+name+"="+campaign.Quoted(value))

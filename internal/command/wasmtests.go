@@ -2,6 +2,8 @@ package command
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"fmt"
 	gobuild "go/build"
 	"io"
@@ -11,7 +13,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/bundle"
 	"raftsim/internal/command/subject"
 	"raftsim/internal/gotest"
 )
@@ -39,6 +45,37 @@ type tester struct {
 	passed, failed bool // some run has
 	notBegun       bool // some run has exited before its tests, and --may-skip does not declare that
 	failures       int  // runs of the current package that have failed
+}
+
+const wasmTestHelp = `The tests run as WebAssembly. Sleeps cost nothing, and a seed decides the order in which goroutines take turns.
+Flags may have one dash, as those of go test do, and all words after -args go to the tests.
+For delays, races and seed files, use simrun test.`
+
+// newWasmTest returns the command test of simrun-hosted.
+func newWasmTest(engine Engine, given *bundle.Flag) *cobra.Command {
+	t := &tester{testCommand: &testCommand{bundle: given}, engine: engine}
+	t.define(wasmTestHelp, t.testNamed)
+	all := pflag.NewFlagSet("", pflag.ContinueOnError)
+	t.flags.Add(all)
+	for _, name := range [...]string{"run", "skip", "short", "timeout"} {
+		t.cmd.Flags().AddFlag(all.Lookup(name))
+	}
+	return t.cmd
+}
+
+// testNamed runs the tests of the packages that the command line names.
+func (t *tester) testNamed() error {
+	if err := cmp.Or(refuseInherited(t.cmd, t.cmd.CommandPath()), t.flags.Check(), t.readSeeds()); err != nil {
+		return err
+	}
+	packages, untested, err := t.packages()
+	if err == nil {
+		err = t.compileUntested(context.Background(), untested)
+	}
+	if err != nil {
+		return t.buildFailed(err)
+	}
+	return t.testAll(packages)
 }
 
 // testAll returns the exit code as an error.

@@ -5,14 +5,12 @@ import (
 	"testing"
 )
 
-// A shell gets the commands and flags of simrun-hosted beside those of simrun, and one last line.
+// A shell gets the commands and flags of simrun-hosted, and one last line.
 func TestCompletion(t *testing.T) {
 	t.Chdir(t.TempDir())
-	hostedCommand(t, 0, "init cluster")
 	for typed, want := range map[string][]string{
-		"": {"init\t", "test\t", "campaign\t"}, "te": {"test\t"}, "init ": {"cluster\t", "ci\n"}, "init ci ": {"gitlab\n"}, "test . --n": {"--native\t"},
-		"--": {"--cluster\t", "--format\t"}, "run --se": {"--server-arg\t", "--seed\t"}, "run --cluster": {"--cluster\t"},
-		"--cluster ": {":0\n"}, "--cluster=": {":0\n"}, "--cluster . run ": {"calm\t"},
+		"": {"init\t", "test\t", "campaign\t"}, "te": {"test\t"}, "init ": {"ci\n"}, "init ci ": {"gitlab\n"}, "test . --ru": {"--runs\t"},
+		"--": {"--program\t", "--format\t"}, "run --se": {"--seed\t"}, "--program ": {":0\n"}, "--program=": {":0\n"}, "--program . run ": {"calm\t"},
 	} {
 		var out, complaints strings.Builder
 		code := run(strings.Split("__complete "+typed, " "), &out, &complaints)

@@ -1,4 +1,4 @@
-// Command simrun-hosted is simrun with one more engine: it runs the program in a folder as WebAssembly on every server.
+// Command simrun-hosted is simrun with another engine: it runs the program in a folder as WebAssembly on every server.
 //
 //	simrun-hosted --program ./cmd/node campaign --seeds 1-100
 package main
@@ -27,10 +27,11 @@ func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
 // run carries out a command, and returns the exit code.
 func run(arguments []string, out, complaints io.Writer) int {
 	tests := command.Engine{GOOS: "wasip1", GOARCH: "wasm", Target: "GOOS=wasip1", Compile: compileTests}
-	return command.Main(&command.WebAssembly{Open: open, Tests: tests}, arguments, out, complaints)
+	engine := command.WebAssembly{Program: open, Tests: tests}
+	return engine.Main(arguments, out, complaints)
 }
 
-// open is a command.WebAssembly.Open.
+// open is a command.WebAssembly.Program.
 func open(folder string, runs bool) (_ *subject.Subject, err error) {
 	program := new(hosted.Program) // enough for a command that makes no run
 	if runs {

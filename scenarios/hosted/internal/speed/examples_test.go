@@ -9,7 +9,7 @@ import (
 
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
-	"raftsim/scenarios/hosted"
+	"raftsim/scenarios/servers"
 )
 
 // BenchmarkCampaign measures a campaign of an example with one worker, and who uses its CPU time.
@@ -62,7 +62,7 @@ func BenchmarkWorkers(b *testing.B) {
 }
 
 func clusterAt(b *testing.B, path string) *scenarios.Catalogue {
-	all, err := hosted.ClusterScenarios(b.Context(), path)
+	all, err := servers.Scenarios(b.Context(), path)
 	if err != nil {
 		b.Fatal(err)
 	}
