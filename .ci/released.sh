@@ -22,7 +22,7 @@ build_released_programs() (
 	cp --parents raft/{front,server}/example*_test.go raft/server/inbox_test.go checker/example*_test.go scenarios/naive/*.go "$work/linked"
 	cp "$today"/go.{mod,sum} "$work/linked"
 	copy_blocking_adapter "$work/linked/blocking"
-	cp -R scenarios/etcdraft "$work"
+	copy_etcd_adapter "$work/etcdraft"
 	cp -R internal/command/start/sim/{client,server,go.mod.txt} "$work/starter"
 	for file in $(find "$work/starter" -name '*.txt'); do mv "$file" "${file%.txt}"; done
 	cp -R testdata/library scenarios/hosted/hashicorp/node "$work"
@@ -46,6 +46,26 @@ build_released_programs() (
 	use_modules_of "$today" "$work/etcdraft"
 	go -C "$work/etcdraft" test -mod=mod -run '^Test(Core|Corpus)$' .
 )
+
+# copy_etcd_adapter FOLDER takes the release's adapter for etcd's Raft, with the tests that the manual tells a user to write.
+# Its other tests use packages that the manual does not show.
+copy_etcd_adapter() {
+	cp -R scenarios/etcdraft "$1"
+	find "$1" -maxdepth 1 -name '*_test.go' ! -name core_test.go -delete
+	cat >"$1/corpus_test.go" <<-'END'
+		package etcdraft
+
+		import ("testing"; "raftsim/scenarios"; "raftsim/scenarios/simtest")
+
+		func TestCorpus(t *testing.T) {
+			cat, err := scenarios.NewCatalogue(Scenarios()...)
+			if err != nil {
+				t.Fatal(err)
+			}
+			simtest.Corpus(t, cat, "testdata/seeds")
+		}
+	END
+}
 
 # copy_blocking_adapter FOLDER takes the release's adapter with server.Blocking, and gives it a test that checks and runs it.
 copy_blocking_adapter() {

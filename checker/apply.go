@@ -65,11 +65,3 @@ func (c *Cluster) judgeState(n *nodePicture, node, index, hash uint64, rule stri
 			StateMachineSafety, rule, node, "state after index %d hashes to %016x, on n%d to %016x", index, hash, s.node, s.hash)
 	}
 }
-
-// StateHash returns the hash of the state after index, as it was first reported.
-func (c *Cluster) StateHash(index uint64) (uint64, bool) {
-	if index < uint64(len(c.states)) && c.states[index].set {
-		return c.states[index].hash, true
-	}
-	return 0, false
-}

@@ -234,7 +234,7 @@ func busyKey(tb testing.TB, h *History, operations, atOnce int, kinds []OpKind) 
 			case in.Kind == OpAppend:
 				state = SeenValue(append(append([]byte(nil), state.Value...), in.Value...))
 			case in.Kind == OpDelete:
-				state = SeenMissing(in.Tombstone)
+				state = seenMissing(in.Tombstone)
 			}
 			took = append(took, Execution{Client: 1, Seq: r.op.Seq, Index: uint64(len(took) + 1)})
 			continue

@@ -13,16 +13,16 @@ const (
 	missingSeed uint64 = 0xc3a5c85c97cb3127
 )
 
-// WordSize is the size of one id within a value, in bytes.
-const WordSize = 8
+// wordSize is the size of one id within a value, in bytes.
+const wordSize = 8
 
-// CellHash returns the cell of a value. No write makes a value whose last word is incomplete, and
+// cellHash returns the cell of a value. No write makes a value whose last word is incomplete, and
 // the cell of such a value differs from the cells of all writes. O(len(value)), no allocation.
-func CellHash(value []byte) uint64 {
+func cellHash(value []byte) uint64 {
 	cell := emptyCell
-	for len(value) >= WordSize {
+	for len(value) >= wordSize {
 		cell = chainWord(cell, binary.LittleEndian.Uint64(value))
-		value = value[WordSize:]
+		value = value[wordSize:]
 	}
 	if len(value) > 0 {
 		cell = chainWord(mix(cell, uint64(len(value)))|1, tailWord(value))
@@ -30,9 +30,9 @@ func CellHash(value []byte) uint64 {
 	return cell
 }
 
-// MissingHash returns the cell of a key that the delete with this tombstone id removed. With 0, it
+// missingHash returns the cell of a key that the delete with this tombstone id removed. With 0, it
 // returns the cell of a key that was never written.
-func MissingHash(tombstone uint64) uint64 {
+func missingHash(tombstone uint64) uint64 {
 	if tombstone == 0 {
 		return 0
 	}
@@ -41,9 +41,6 @@ func MissingHash(tombstone uint64) uint64 {
 	}
 	return 2
 }
-
-// AppendHash returns the cell after one word is appended to a cell.
-func AppendHash(cell, word uint64) uint64 { return chainWord(cell, word) }
 
 func present(cell uint64) bool { return cell&1 == 1 }
 
@@ -55,7 +52,7 @@ func chainWord(cell, word uint64) uint64 {
 }
 
 func tailWord(tail []byte) uint64 {
-	var word [WordSize]byte
+	var word [wordSize]byte
 	copy(word[:], tail)
 	return binary.LittleEndian.Uint64(word[:])
 }
@@ -71,14 +68,14 @@ type Seen struct {
 // SeenValue returns the state of a present key.
 func SeenValue(value []byte) Seen { return Seen{Present: true, Value: value} }
 
-// SeenMissing returns the state of a key that the delete with this tombstone id removed. With 0,
+// seenMissing returns the state of a key that the delete with this tombstone id removed. With 0,
 // the key was never written.
-func SeenMissing(tombstone uint64) Seen { return Seen{Tombstone: tombstone} }
+func seenMissing(tombstone uint64) Seen { return Seen{Tombstone: tombstone} }
 
 // Cell returns the cell of s.
 func (s Seen) Cell() uint64 {
 	if s.Present {
-		return CellHash(s.Value)
+		return cellHash(s.Value)
 	}
-	return MissingHash(s.Tombstone)
+	return missingHash(s.Tombstone)
 }

@@ -235,9 +235,9 @@ func (c *Cluster) Damaged(node uint64) {
 
 // LastIndex, CommitIndex and AppliedIndex return the last reported values of the node's current
 // incarnation.
-func (c *Cluster) LastIndex(node uint64) uint64    { return c.node(node).log.last() }
-func (c *Cluster) CommitIndex(node uint64) uint64  { return c.node(node).commit }
-func (c *Cluster) AppliedIndex(node uint64) uint64 { return c.node(node).applied }
+func (c *Cluster) LastIndex(node uint64) uint64 { return c.node(node).log.last() }
+
+func (c *Cluster) CommitIndex(node uint64) uint64 { return c.node(node).commit }
 
 func (c *Cluster) node(id uint64) *nodePicture {
 	if id < uint64(len(c.nodes)) && c.nodes[id].known {

@@ -40,17 +40,7 @@ const (
 	toRetry       = "a client chooses a server or retries"
 )
 
-// Decisions returns the decisions that rules judge. Each is a clause such as "a server grants a
-// vote".
-func Decisions() []string {
-	return []string{
-		toStand, toVote, toWin, toEnterTerm, toFollow, toStepDown, toTransfer, toHoldLease, toHeartbeat, toPropose, toAppend,
-		toAccept, toCutEnd, toCommit, toApply, toChange, toLeaveJoint, toTakeSnapshot, toSendSnapshot, toInstall,
-		toCutFront, toStart, toGiveUp, toConfirmRead, toAnswer, toForward, toForget, toSend, toRetry,
-	}
-}
-
-// Decision returns the decision that the rule judges, one of Decisions. It returns "" if the rule
+// Decision returns the decision that the rule judges. It returns "" if the rule
 // judges the effect of many decisions, and if it is not in the table.
 func (r Rule) Decision() string {
 	for _, row := range rules {

@@ -199,14 +199,14 @@ func (h *History) Invoke(in Invocation) error {
 	var err error
 	switch in.Kind {
 	case OpPut, OpCAS:
-		op.Written = CellHash(in.Value)
+		op.Written = cellHash(in.Value)
 		op.wrote, err = h.store(SeenValue(in.Value))
 	case OpAppend:
 		op.Written = binary.LittleEndian.Uint64(in.Value)
 		op.wrote, err = h.store(SeenValue(in.Value))
 	case OpDelete:
-		op.Written = MissingHash(in.Tombstone)
-		op.wrote, err = h.store(SeenMissing(in.Tombstone))
+		op.Written = missingHash(in.Tombstone)
+		op.wrote, err = h.store(seenMissing(in.Tombstone))
 	}
 	if err == nil && in.Kind == OpCAS {
 		op.Expected = in.Expect.Cell()
@@ -245,12 +245,12 @@ func (in *Invocation) validate() error {
 	case OpGet:
 		return nil
 	case OpPut, OpCAS:
-		if len(in.Value) == 0 || len(in.Value)%WordSize != 0 {
-			return fmt.Errorf("checker: c%d#%d: %s of %d bytes: a value is one or more ids of %d bytes", in.Client, in.Seq, in.Kind, len(in.Value), WordSize)
+		if len(in.Value) == 0 || len(in.Value)%wordSize != 0 {
+			return fmt.Errorf("checker: c%d#%d: %s of %d bytes: a value is one or more ids of %d bytes", in.Client, in.Seq, in.Kind, len(in.Value), wordSize)
 		}
 	case OpAppend:
-		if len(in.Value) != WordSize {
-			return fmt.Errorf("checker: c%d#%d: append of %d bytes: an append adds one id of %d bytes", in.Client, in.Seq, len(in.Value), WordSize)
+		if len(in.Value) != wordSize {
+			return fmt.Errorf("checker: c%d#%d: append of %d bytes: an append adds one id of %d bytes", in.Client, in.Seq, len(in.Value), wordSize)
 		}
 	case OpDelete:
 		if in.Tombstone == 0 {
@@ -346,12 +346,12 @@ func (h *History) store(s Seen) (span, error) {
 		return at, nil
 	}
 	value := s.Value
-	if bound := h.limit() * wordsPerOperation; uint64(len(h.words)+len(value)/WordSize+1) > bound {
+	if bound := h.limit() * wordsPerOperation; uint64(len(h.words)+len(value)/wordSize+1) > bound {
 		return span{}, &BoundError{What: "words of values in a history (64 per operation of History.Limit)", Bound: bound}
 	}
-	for len(value) >= WordSize {
+	for len(value) >= wordSize {
 		h.words = append(h.words, binary.LittleEndian.Uint64(value))
-		value = value[WordSize:]
+		value = value[wordSize:]
 	}
 	if len(value) > 0 {
 		h.words = append(h.words, tailWord(value))

@@ -21,8 +21,8 @@ func value(ids ...uint64) []byte {
 func TestCellsChain(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ids := rapid.SliceOfN(rapid.Uint64(), 1, 8).Draw(t, "ids")
-		whole := CellHash(value(ids...))
-		cell := MissingHash(rapid.Uint64().Draw(t, "tombstone")) // an append to a missing key is a put
+		whole := cellHash(value(ids...))
+		cell := missingHash(rapid.Uint64().Draw(t, "tombstone")) // an append to a missing key is a put
 		for _, id := range ids {
 			cell = AppendHash(cell, id)
 		}
@@ -43,21 +43,21 @@ func TestCellsDiffer(t *testing.T) {
 		}
 		seen[cell] = name
 	}
-	add("never", MissingHash(0))
-	add("missing 1", MissingHash(1))
-	add("missing 2", MissingHash(2))
-	add("empty", CellHash(nil))
-	add("1", CellHash(value(1)))
-	add("2", CellHash(value(2)))
-	add("1 2", CellHash(value(1, 2)))
-	add("2 1", CellHash(value(2, 1)))
-	add("1 1", CellHash(value(1, 1)))
-	add("0", CellHash(value(0)))
-	add("0 0", CellHash(value(0, 0)))
-	add("a zero byte", CellHash([]byte{0}))
-	add("two zero bytes", CellHash([]byte{0, 0}))
-	add("1 and a byte", CellHash(append(value(1), 2)))
-	if present(MissingHash(1)) || present(MissingHash(0)) || !present(CellHash(nil)) {
+	add("never", missingHash(0))
+	add("missing 1", missingHash(1))
+	add("missing 2", missingHash(2))
+	add("empty", cellHash(nil))
+	add("1", cellHash(value(1)))
+	add("2", cellHash(value(2)))
+	add("1 2", cellHash(value(1, 2)))
+	add("2 1", cellHash(value(2, 1)))
+	add("1 1", cellHash(value(1, 1)))
+	add("0", cellHash(value(0)))
+	add("0 0", cellHash(value(0, 0)))
+	add("a zero byte", cellHash([]byte{0}))
+	add("two zero bytes", cellHash([]byte{0, 0}))
+	add("1 and a byte", cellHash(append(value(1), 2)))
+	if present(missingHash(1)) || present(missingHash(0)) || !present(cellHash(nil)) {
 		t.Error("present is not the low bit")
 	}
 }
@@ -65,8 +65,8 @@ func TestCellsDiffer(t *testing.T) {
 // These numbers are the same on every machine.
 func TestCellsArePinned(t *testing.T) {
 	for _, tc := range []struct{ got, want uint64 }{
-		{CellHash(value(1)), 0xd3e5fe21268cc063},
-		{MissingHash(1), 0xc126cb3651dd3f52},
+		{cellHash(value(1)), 0xd3e5fe21268cc063},
+		{missingHash(1), 0xc126cb3651dd3f52},
 		{mix(1, 2), 0x35eb01bf6e42e217},
 	} {
 		if tc.got != tc.want {

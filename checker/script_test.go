@@ -94,7 +94,7 @@ func state(t testing.TB, text string) Seen {
 	case text == "never":
 		return Seen{}
 	case text[0] == '!':
-		return SeenMissing(hex(t, text[1:]))
+		return seenMissing(hex(t, text[1:]))
 	}
 	var ids []uint64
 	for _, word := range strings.Split(text, ".") {

@@ -22,7 +22,7 @@ func (s twinState) seen() Seen {
 	if s.present {
 		return SeenValue(value(s.words...))
 	}
-	return SeenMissing(s.tombstone)
+	return seenMissing(s.tombstone)
 }
 
 // twinOp is an operation of the slow twin.

@@ -172,7 +172,7 @@ func (e *Engine) resolve(d sim.Disturbance, target sim.ProcID) {
 		e.become(d.Key, sim.Disturbance{Key: key, Value: now})
 	}
 	if !later.Calm() {
-		e.become(d.Key, sim.Disturbance{Key: key.WithOrdinal(AgainOrdinal + d.Key.Subject().Ordinal), Value: later})
+		e.become(d.Key, sim.Disturbance{Key: key.WithOrdinal(againOrdinal + d.Key.Subject().Ordinal), Value: later})
 	}
 }
 

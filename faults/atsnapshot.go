@@ -88,12 +88,12 @@ func (e *Engine) meetSnapshot(a *aim, what int64, lot *sim.Words) time.Duration 
 	case what == meetMembers:
 		m := e.membership()
 		if after := m.changedBy(drawChange(lot), lot.Below(picksMax), leader); after != m {
-			v := MembersValue(sim.Time(soon), after.voters, after.learners, drawJoint(lot))
+			v := membersValue(sim.Time(soon), after.voters, after.learners, drawJoint(lot))
 			v.For = atOnce
 			e.aimed(a, a.step, PurposeMembers, sim.Subject{}, v)
 		}
 	case what == meetTransfer:
-		e.aimed(a, a.step, PurposeTransfer, sim.Subject{}, TransferValue(sim.Time(soon), a.subject))
+		e.aimed(a, a.step, PurposeTransfer, sim.Subject{}, transferValue(sim.Time(soon), a.subject))
 	}
 	return time.Duration(takes) + t/2
 }

@@ -102,8 +102,8 @@ func TestChangesAreLegal(t *testing.T) {
 		if c != changeSwap && (after.voters&^voters|voters&^after.voters).Len() > 2 {
 			r.Errorf("%s of %+v by n%d: %v, more than one comes and one goes", changes[c], before, leader, after.voters)
 		}
-		v := MembersValue(5, after.voters, after.learners, true)
-		if a, b, _ := decodeMembers(MembersValue(5, after.voters, servers, false).N); a != after.voters || b != servers&^after.voters {
+		v := membersValue(5, after.voters, after.learners, true)
+		if a, b, _ := decodeMembers(membersValue(5, after.voters, servers, false).N); a != after.voters || b != servers&^after.voters {
 			r.Errorf("voters %v and learners %v pack as %v, %v", after.voters, servers, a, b)
 		}
 		if a, b, joint := decodeMembers(v.N); a != after.voters || b != after.learners || !joint {

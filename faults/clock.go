@@ -27,16 +27,6 @@ const (
 // longestStep is the longest step by which a clock is set forward.
 const longestStep = time.Hour
 
-// BreaksClocks reports whether d breaks the bound on the errors of clocks, in parts per million, on
-// which lease reads rely.
-func BreaksClocks(d sim.Disturbance, bound int64) bool {
-	k := kindOf(d.Key.Purpose())
-	if k.family != clocks || d.Value.Calm() {
-		return false
-	}
-	return k.scope != ofStart || d.Value.N > bound || d.Value.N < -bound
-}
-
 // clock is what the engine knows about the clock of one server, in parts per million.
 type clock struct {
 	drift int64 // during the whole run

@@ -41,13 +41,13 @@ func (e *Engine) comeback(a *aim) (again time.Duration) {
 	switch leaves := a.step%2 == 0; {
 	case role == backAsLeader && leaves:
 		if to := choose(m.voters&^self, lot%picksMax).First(); to != 0 && !e.strikeAbsent(a, lot, max(away, 5*t/2)) {
-			e.aimed(a, a.step, PurposeTransfer, sim.Subject{}, TransferValue(at, to))
+			e.aimed(a, a.step, PurposeTransfer, sim.Subject{}, transferValue(at, to))
 		} else {
 			away = max(away, 5*t/2) // enough for an election
 		}
 		a.asked = 0
 	case role == backAsLeader && leader != a.subject && a.asked < comebackAsks && a.step+2 < seriesMax:
-		e.aimed(a, a.step, PurposeTransfer, sim.Subject{}, TransferValue(at, a.subject))
+		e.aimed(a, a.step, PurposeTransfer, sim.Subject{}, transferValue(at, a.subject))
 		a.asked++
 		a.step += 2
 		return t / 2
@@ -59,10 +59,10 @@ func (e *Engine) comeback(a *aim) (again time.Duration) {
 		if m.learners &^= self; role == backAsVoter {
 			m.learners |= self
 		}
-		e.aimed(a, a.step, PurposeMembers, sim.Subject{}, MembersValue(at, m.voters&^self, m.learners, joint))
+		e.aimed(a, a.step, PurposeMembers, sim.Subject{}, membersValue(at, m.voters&^self, m.learners, joint))
 		e.strikeAbsent(a, lot, away)
 	default:
-		e.aimed(a, a.step, PurposeMembers, sim.Subject{}, MembersValue(at, m.voters|self, m.learners, joint))
+		e.aimed(a, a.step, PurposeMembers, sim.Subject{}, membersValue(at, m.voters|self, m.learners, joint))
 		away += t
 	}
 	a.step++

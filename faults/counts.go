@@ -15,14 +15,6 @@ func (c *Counts) Of(p sim.Purpose) uint64 {
 	return c.of[position(p)]
 }
 
-// Total returns the sum over all purposes.
-func (c *Counts) Total() (sum uint64) {
-	for _, n := range c.of {
-		sum += n
-	}
-	return sum
-}
-
 // Add adds the counts of other.
 func (c *Counts) Add(other Counts) {
 	for i, n := range other.of {

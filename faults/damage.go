@@ -10,8 +10,7 @@ import (
 // acknowledge as if it still had them. So damage is legal only while a quorum of every
 // configuration stays undamaged. The options therefore fix before the run which servers may be
 // damaged, and the engine damages less than half of the first members in any case. Random changes
-// of the membership ask for more than twice as many voters. Explicit disturbances are exempt from this:
-// DamagedBy tells which servers they damage.
+// of the membership ask for more than twice as many voters. Explicit disturbances are exempt from this.
 
 // Damage says which bytes of a disk are lost, and how. File is a number among the files that hold
 // durable bytes, in the order of their names; after the last one comes the first again. Places are
@@ -77,16 +76,6 @@ func WithDamagedFile(v sim.Value, file uint32) sim.Value {
 	damage.File = file
 	v.N = damage.encode()
 	return v
-}
-
-// DamagedBy returns the servers whose disks ds damage.
-func DamagedBy(ds []sim.Disturbance) (s Side) {
-	for _, d := range ds {
-		if kindOf(d.Key.Purpose()).scope == ofDamaged && !d.Value.Calm() {
-			s |= SideOf(subject(d))
-		}
-	}
-	return s
 }
 
 // damageable returns the servers that slots may damage: those that the knobs name and that are

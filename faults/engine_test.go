@@ -516,7 +516,7 @@ func TestReplay(t *testing.T) {
 			if d.Key.Subject().Ordinal >= AimedOrdinal {
 				aimed++
 			}
-			if d.Key.Subject().Ordinal >= AgainOrdinal {
+			if d.Key.Subject().Ordinal >= againOrdinal {
 				again++
 			}
 			back, err := noisy.vocabulary.ParseLine(line)

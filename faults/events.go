@@ -72,7 +72,7 @@ func (e *Engine) askLeaders(a *aim) (again time.Duration) {
 	}
 	m := e.membership()
 	if after := m.changedBy(c, pick%picksMax, leader); after != m {
-		v := MembersValue(sim.Time(e.nextInstant()), after.voters, after.learners, joint || c == changeSwap)
+		v := membersValue(sim.Time(e.nextInstant()), after.voters, after.learners, joint || c == changeSwap)
 		v.For = atOnce
 		e.aimed(a, a.step, PurposeMembers, sim.Subject{}, v)
 	}

@@ -115,11 +115,11 @@ func Counted(p sim.Purpose) bool { return isOwnPurpose(p) && !isAim(p) }
 const seriesMax = 16
 
 // Ordinals of the faults that aims become. Slot k of an aim becomes the fault with ordinal
-// AimedOrdinal+k. A second fault that follows from it has ordinal AgainOrdinal+k. All slots, those
+// AimedOrdinal+k. A second fault that follows from it has ordinal againOrdinal+k. All slots, those
 // of aims included, have ordinals below AimedOrdinal.
 const (
 	AimedOrdinal = 1000
-	AgainOrdinal = 2000
+	againOrdinal = 2000
 
 	partitionOrdinal  = 100_000 // the cuts of a partition
 	crashLoopOrdinal  = 200_000 // the crashes of a crash loop

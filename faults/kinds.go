@@ -350,7 +350,7 @@ func kindOf(p sim.Purpose) kind {
 			slots: func(k *Knobs) *Slots { return &k.Transfer }, swarm: portion{class: classTransfer, share: quarter},
 			format: func() sim.ValueFormat { return transferFormat{} }, names: namesSuccessor,
 			draw: func(k *Knobs, pop *Population, w *sim.Words) sim.Value {
-				return TransferValue(sim.Time(k.begin(w)), choose(pop.members().servers, w.Below(picksMax)).First())
+				return transferValue(sim.Time(k.begin(w)), choose(pop.members().servers, w.Below(picksMax)).First())
 			},
 			strike: (*Engine).transfer,
 		}

@@ -11,9 +11,9 @@ import (
 // member need not make progress. The others must only while a majority of every configuration in
 // force is connected.
 
-// MembersValue returns the value of members that asks at a time for voters and learners, of servers
+// membersValue returns the value of members that asks at a time for voters and learners, of servers
 // 1 to 31. joint asks for a joint configuration even where a single step would do.
-func MembersValue(at sim.Time, voters, learners Side, joint bool) sim.Value {
+func membersValue(at sim.Time, voters, learners Side, joint bool) sim.Value {
 	n := int64(voters&serverBits) | int64(learners&serverBits&^voters)<<learnerShift
 	if joint {
 		n |= jointBit
@@ -21,8 +21,8 @@ func MembersValue(at sim.Time, voters, learners Side, joint bool) sim.Value {
 	return sim.Value{At: int64(at), N: n}
 }
 
-// TransferValue returns the value of transfer that asks at a time for server to, of 1 to 31.
-func TransferValue(at sim.Time, to sim.ProcID) sim.Value {
+// transferValue returns the value of transfer that asks at a time for server to, of 1 to 31.
+func transferValue(at sim.Time, to sim.ProcID) sim.Value {
 	return sim.Value{At: int64(at), N: int64(to)}
 }
 
@@ -46,7 +46,7 @@ func (l Lacks) fit(v sim.Value) sim.Value {
 	if l.Learners {
 		learners = 0
 	}
-	v.N = MembersValue(0, voters, learners, joint && !l.Joint).N
+	v.N = membersValue(0, voters, learners, joint && !l.Joint).N
 	return v
 }
 
@@ -102,7 +102,7 @@ func (f membersFormat) Parse(text string) (sim.Value, error) {
 		learners = p.servers()
 		p.bad = p.bad || voters&learners != 0
 	}
-	v := MembersValue(at, voters, learners, p.has(jointWord))
+	v := membersValue(at, voters, learners, p.has(jointWord))
 	if p.has(atOnceWord) {
 		v.For = atOnce
 	}
@@ -130,7 +130,7 @@ func (f transferFormat) Parse(text string) (sim.Value, error) {
 	p.want("to")
 	s := p.servers()
 	p.bad = p.bad || s.Len() != 1
-	return p.end(text, f, TransferValue(at, s.First()))
+	return p.end(text, f, transferValue(at, s.First()))
 }
 
 // namesMembers returns the servers that the value of members names.
@@ -149,7 +149,7 @@ func drawMembers(k *Knobs, pop *Population, w *sim.Words) sim.Value {
 	if !k.survivesDamage(m.voters) {
 		return sim.Value{}
 	}
-	return pop.Lacks.fit(MembersValue(at, m.voters, m.learners, joint || c == changeSwap))
+	return pop.Lacks.fit(membersValue(at, m.voters, m.learners, joint || c == changeSwap))
 }
 
 // drawAimMembers draws a change of the membership that will be in force when it strikes.
@@ -218,9 +218,9 @@ func resolveMembers(e *Engine, d sim.Disturbance, leader sim.ProcID) (now, later
 		return now, later
 	}
 	joint = joint || c == changeSwap
-	now = MembersValue(at, after.voters, after.learners, joint)
+	now = membersValue(at, after.voters, after.learners, joint)
 	if c == changeBounce {
-		later = MembersValue(at.Add(length(d)), before.voters, before.learners, joint)
+		later = membersValue(at.Add(length(d)), before.voters, before.learners, joint)
 	}
 	return now, later
 }
@@ -229,7 +229,7 @@ func resolveMembers(e *Engine, d sim.Disturbance, leader sim.ProcID) (now, later
 func resolveTransfer(e *Engine, d sim.Disturbance, leader sim.ProcID) (now, later sim.Value) {
 	which, pick, _ := decodePick(d.Value.N)
 	if to := e.membership().successor(which, pick, leader); to != 0 {
-		now = TransferValue(sim.Time(e.nextInstant()), to)
+		now = transferValue(sim.Time(e.nextInstant()), to)
 	}
 	return now, later
 }

@@ -80,7 +80,7 @@ func (e *Engine) pair(a *aim) (again time.Duration) {
 	case leader == a.subject && a.step > 1:
 		return 0 // it leads again
 	case e.kernel.Now() > a.until && leader != 0 && leader != a.subject && a.step <= seriesMax:
-		e.aimed(a, a.step-1, PurposeTransfer, sim.Subject{}, TransferValue(sim.Time(now), a.subject))
+		e.aimed(a, a.step-1, PurposeTransfer, sim.Subject{}, transferValue(sim.Time(now), a.subject))
 		a.step++
 		return t / 2 // then it asks again
 	}

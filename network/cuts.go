@@ -59,16 +59,6 @@ func (n *Network) Detain(from, to sim.ProcID, sent, arrive time.Duration) {
 	l.heldUntil, l.releasedAt = max(l.heldUntil, now.Add(sent)), max(l.releasedAt, now.Add(arrive))
 }
 
-// HealAll takes back every Block. Callers of Block must not call Unblock for them afterwards.
-func (n *Network) HealAll() {
-	for i := range n.links {
-		if n.links[i].cuts > 0 {
-			n.links[i].cuts, n.links[i].lost = 0, max(n.links[i].lost, n.kernel.Now())
-		}
-		n.letGo(&n.links[i])
-	}
-}
-
 // letGo sends the packets that a cut link held back. They may include appends of a deposed leader,
 // which then arrive terms later and all at once.
 func (n *Network) letGo(l *link) {

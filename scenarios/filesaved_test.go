@@ -54,6 +54,8 @@ func TestSeedFileAsSaved(t *testing.T) {
 		{"CR LF", ends("\r\n")},
 		{"spaces and CR LF", ends(" \t\r\n")},
 		{"CR", ends("\r")},
+		{"UTF-16 LE", "\xff\xfe" + text16(sampleFile, false)},
+		{"UTF-16 BE", "\xfe\xff" + text16(sampleFile, true)},
 		{"a byte-order mark", "\ufeff" + sampleFile},
 		{"a byte-order mark and no part for people", "\ufeff" + sampleFile[strings.Index(sampleFile, "-- case"):]},
 		{"no end of the last line", strings.TrimSuffix(sampleFile, "\n")},
@@ -115,11 +117,9 @@ func TestSeedFileMistakesOfEditors(t *testing.T) {
 	}
 	nested := strings.Repeat("[", 100_000) + strings.Repeat("]", 100_000)
 	for _, tc := range []struct{ name, text, want string }{
-		{"UTF-16 LE", "\xff\xfe" + text16(sampleFile, false), `: the file is saved as UTF-16 LE: save it as UTF-8`},
-		{"UTF-16 BE", "\xfe\xff" + text16(sampleFile, true), `: the file is saved as UTF-16 BE: save it as UTF-8`},
-		{"UTF-16 LE without a mark", text16(sampleFile, false), `: the file is saved as UTF-16 LE, without a byte-order mark: save it as UTF-8`},
-		{"UTF-16 BE without a mark", text16(sampleFile, true), `: the file is saved as UTF-16 BE, without a byte-order mark: save it as UTF-8`},
-		{"UTF-32", "\xff\xfe\x00\x00-\x00\x00\x00", `: the file is saved as UTF-32 LE: save it as UTF-8`},
+		{"UTF-16 LE without a mark", text16(sampleFile, false), `:1: a zero byte is not text: save the file as UTF-8`},
+		{"UTF-16 BE without a mark", text16(sampleFile, true), `:1: a zero byte is not text: save the file as UTF-8`},
+		{"UTF-32", "\xff\xfe\x00\x00-\x00\x00\x00", `:1: a zero byte is not text: save the file as UTF-8`},
 		{"a dash for two hyphens", replace("-- case.toml --", "\u2014 case.toml \u2014"), `:4: "— case.toml —" does not begin a section: write -- case.toml -- at the beginning of a line`},
 		{"no spaces in a mark", replace("-- overrides --", "--overrides--"), `:68: "--overrides--" does not begin a section: write -- overrides -- at the beginning of a line`},
 		{"a mark behind a space", replace("-- overrides --", " -- overrides --"), `:68: "-- overrides --" does not begin a section: write -- overrides -- at the beginning of a line`},

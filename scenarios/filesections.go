@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/run/savedtext"
 	"raftsim/sim"
 )
 
@@ -51,10 +52,7 @@ func (p *fileParser) fail(line int, format string, args ...any) error {
 
 // read finds the sections of a file and their lines.
 func (p *fileParser) read(data []byte) error {
-	text, problem := fileText(data)
-	if problem != "" {
-		return p.fail(0, "%s", problem)
-	}
+	text := savedtext.WithLF(data) // the part for people may have any bytes: earlier releases copied responses into it
 	p.text, p.first = make(map[string]string), make(map[string]int)
 	p.open = text != "" && !strings.HasSuffix(text, "\n")
 	known := append(slices.Clone(p.needs), p.may...)

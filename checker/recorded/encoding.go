@@ -1,15 +1,15 @@
 package recorded
 
 import (
-	"encoding/binary"
 	"strings"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	"raftsim/internal/run/savedtext"
 )
 
 // textOf returns the text of a file.
 func textOf(data []byte) string {
-	text := decoded(data)
+	text := savedtext.Decode(data)
 	if endsLinesWithCR(text) {
 		return strings.ReplaceAll(text, "\r", "\n")
 	}
@@ -19,29 +19,6 @@ func textOf(data []byte) string {
 // endsLinesWithCR reports whether a text is from an old program for the Mac.
 func endsLinesWithCR(text string) bool {
 	return !strings.Contains(text, "\n") && strings.Contains(text, "\r")
-}
-
-// byteOrderOf returns nil unless a file is UTF-16. Windows marks that with the first bytes.
-func byteOrderOf(head string) binary.ByteOrder {
-	switch {
-	case strings.HasPrefix(head, "\xff\xfe"):
-		return binary.LittleEndian
-	case strings.HasPrefix(head, "\xfe\xff"):
-		return binary.BigEndian
-	}
-	return nil
-}
-
-func decoded(data []byte) string {
-	order := byteOrderOf(string(data[:min(2, len(data))]))
-	if order == nil {
-		return strings.TrimPrefix(string(data), byteOrderMark)
-	}
-	units := make([]uint16, len(data)/2-1)
-	for i := range units {
-		units[i] = order.Uint16(data[2*i+2:])
-	}
-	return string(utf16.Decode(units))
 }
 
 // checkEncoding refuses a file that is not UTF-8 text.

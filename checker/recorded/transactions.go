@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"raftsim/internal/check/txn"
+	"raftsim/internal/run/savedtext"
 )
 
 // The models of transactions. Txn allows both lists and registers.
@@ -95,13 +96,14 @@ func (b *txnBuilder) readFile(path string) error {
 	return b.finish()
 }
 
-// read takes EDN and JSON in UTF-8 block by block, and any other file as a whole.
+// read takes EDN and JSON block by block, and any other file as a whole.
 func (b *txnBuilder) read(file io.Reader) error {
+	file = savedtext.NewReader(file)
 	s := &stream{reader: reader{line: 1}, rest: file, example: exampleTransaction}
 	if err := s.extend(); err != nil {
 		return err
 	}
-	if byteOrderOf(s.text) == nil && !endsLinesWithCR(s.text) {
+	if !endsLinesWithCR(s.text) {
 		if err := b.eachMap(s, b.addMap); err == nil || b.entries > 0 {
 			return err
 		}

@@ -5,7 +5,6 @@ import (
 	"bufio"
 	"cmp"
 	"compress/gzip"
-	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,6 +15,7 @@ import (
 	"slices"
 
 	"raftsim/internal/run/origin"
+	"raftsim/internal/run/realfile"
 	"raftsim/sim"
 )
 
@@ -103,15 +103,7 @@ func (w *Writer) Write() error {
 	if err := cmp.Or(w.err, w.checkFiles()); err != nil {
 		return err
 	}
-	draft, err := os.Create(filepath.Join(filepath.Dir(w.Path), ".simrun-"+rand.Text()))
-	if err != nil {
-		return err
-	}
-	defer os.Remove(draft.Name())
-	if err := cmp.Or(w.writeArchive(draft), draft.Close()); err != nil {
-		return err
-	}
-	return os.Rename(draft.Name(), w.Path)
+	return realfile.Publish(w.Path, w.writeArchive, os.Rename)
 }
 
 func (w *Writer) writeArchive(to io.Writer) error {

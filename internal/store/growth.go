@@ -5,9 +5,10 @@ package store
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
+
+	"raftsim/internal/check/fisher"
 )
 
 // Growth is a clear rise in the rate of a known finding.
@@ -161,24 +162,5 @@ func hasGrown(before, now Fraction) bool {
 		return false
 	}
 	hasDoubled := float64(now.Num)*float64(before.Den) >= leastGrowth*float64(before.Num)*float64(now.Den)
-	return hasDoubled && chanceOf(before, now) < falseAlarms/comparisons
-}
-
-// chanceOf is Fisher's exact test with one side: the probability of at least so many failing runs now, if both builds have one rate.
-func chanceOf(before, now Fraction) (sum float64) {
-	logChoices := func(n, k float64) float64 {
-		all, _ := math.Lgamma(n + 1)
-		taken, _ := math.Lgamma(k + 1)
-		left, _ := math.Lgamma(n - k + 1)
-		return all - taken - left
-	}
-	earlier, later, failing := float64(before.Den), float64(now.Den), float64(before.Num)+float64(now.Num)
-	for k := float64(now.Num); k <= min(failing, later); k++ {
-		term := math.Exp(logChoices(later, k) + logChoices(earlier, failing-k) - logChoices(earlier+later, failing))
-		sum += term
-		if term <= sum*1e-9 { // the terms fall from here on
-			break
-		}
-	}
-	return sum
+	return hasDoubled && fisher.Chance(now.Num, now.Den, before.Num, before.Den) < falseAlarms/comparisons
 }

@@ -8,7 +8,7 @@ import (
 	"raftsim/scenarios"
 )
 
-// writtenOn finds the architecture in the last line of campaign.Human, for files without Expect.Architecture.
+// writtenOn finds the architecture in the last line of the part for people, for files without Expect.Architecture.
 var writtenOn = regexp.MustCompile(`(?m)^Written by .* linux/(\w+)\s*$`)
 
 // otherArchitecture returns the architecture on which a file of real servers or Go tests was written, or "" if that is this one.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/run/recordfile"
 	"raftsim/internal/tools/bisect"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/shrink"
@@ -87,7 +88,7 @@ func (r *rebuiltReplays) replay(ctx context.Context, folder func(string) (string
 		return nil, 0, err
 	}
 	if r.share.Runs > 0 {
-		text, err := os.ReadFile(file)
+		text, err := recordfile.ReadSeedFile(file)
 		if err == nil {
 			err = os.WriteFile(file, r.share.Into(text), 0o600)
 		}
@@ -137,14 +138,14 @@ func (a *app) bisect(c bisect.Config, search similarFlags, ofCommand bool) error
 		return fmt.Errorf("%s: the file records no violation (section expect)", c.File)
 	}
 	if c.Replay != nil && !reseeds && len(file.Case.Overrides) == 0 {
-		wrap(a.err, a.name+": ", "  ", c.File+": the file lists no faults, so it has no similar runs, and a commit can pass by chance. Shrink the file first.")
+		writeWrapped(a.err, a.name+": ", "  ", c.File+": the file lists no faults, so it has no similar runs, and a commit can pass by chance. Shrink the file first.")
 	}
 	changed := file.Case.Options.Differences()
 	c.Default = func(key string) bool {
 		options := file.Case.Options
 		return options.Reset(key) && !slices.ContainsFunc(changed, func(d scenarios.Difference) bool { return d.Key == key })
 	}
-	c.Progress = func(line string) { wrap(a.err, "", "  ", line) }
+	c.Progress = func(line string) { writeWrapped(a.err, "", "  ", line) }
 	if c.Replay == nil { // other builds report their own progress
 		defer a.busy(firstSilence, "building and trying commits")()
 	}
@@ -167,17 +168,17 @@ func (a *app) bisect(c bisect.Config, search similarFlags, ofCommand bool) error
 	}
 	w := bufio.NewWriter(a.out)
 	if r.Commit != "" {
-		wrap(w, "", "  ", fmt.Sprintf("%s is the first commit that shows %s", r.Commit, file.Expect.Signature))
-		wrap(w, "  ", "    ", r.Summary)
+		writeWrapped(w, "", "  ", fmt.Sprintf("%s is the first commit that shows %s", r.Commit, file.Expect.Signature))
+		writeWrapped(w, "  ", "    ", r.Summary)
 	} else {
-		wrap(w, "", "  ", fmt.Sprintf("One of these %d commits is the first that shows %s:", len(r.Candidates), file.Expect.Signature))
+		writeWrapped(w, "", "  ", fmt.Sprintf("One of these %d commits is the first that shows %s:", len(r.Candidates), file.Expect.Signature))
 		for _, c := range r.Candidates {
 			fmt.Fprintln(w, "  "+c.Commit)
-			wrap(w, "    ", "      ", c.Summary)
+			writeWrapped(w, "    ", "      ", c.Summary)
 			if c.Problem == "" {
 				fmt.Fprintln(w, "    shows the violation")
 			} else {
-				wrap(w, "    ", "      ", "skipped: "+c.Problem)
+				writeWrapped(w, "    ", "      ", "skipped: "+c.Problem)
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftsim/internal/report/summary"
+	"raftsim/internal/report/wrap"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -49,7 +50,7 @@ const briefWidth = 60
 func (l *briefLine) name(title string, names []string) {
 	var shown []string
 	for _, name := range names {
-		if more := append(shown, name); len(shown) == 0 || width(list(more)) <= briefWidth {
+		if more := append(shown, name); len(shown) == 0 || wrap.Width(list(more)) <= briefWidth {
 			shown = more
 		}
 	}

@@ -71,7 +71,7 @@ func writeExactEntries(w io.Writer, s *campaign.Summary) {
 		}
 		printed = append(printed, entries...)
 		writeOlderName(w, u, s.HiddenBy(i))
-		wrap(w, "", "  ", u.Place+" is broad, and can hide new bugs. These entries replace it:")
+		writeWrapped(w, "", "  ", u.Place+" is broad, and can hide new bugs. These entries replace it:")
 		shown := entries[:min(len(entries), campaign.MaxFindingsOfARule)]
 		fmt.Fprintf(w, "  %s\n", strings.ReplaceAll(strings.Join(shown, "\n"), "\n", "\n  "))
 		if more := len(entries) - len(shown); more > 0 {
@@ -93,7 +93,7 @@ func writeOlderName(w io.Writer, u campaign.KnownUse, hidden []campaign.Finding)
 	}
 	var line briefLine
 	line.name(u.Place+" also covers, through an older name", others)
-	wrap(w, "", "  ", line[0]+".")
+	writeWrapped(w, "", "  ", line[0]+".")
 }
 
 // seenOf returns what the runs of a campaign have shown of a finding.

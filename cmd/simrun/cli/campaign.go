@@ -340,7 +340,7 @@ func (a *app) checkCampaign(names []string, f *campaignFlags) (err error) {
 		return err
 	}
 	if a.subject.Unused != "" && (a.quiet || f.time > 0) { // the report comes late, or never
-		wrap(a.err, a.name+": ", "  ", "this campaign tests "+a.tested(names...))
+		writeWrapped(a.err, a.name+": ", "  ", "this campaign tests "+a.tested(names...))
 	}
 	f.config = campaign.Config{
 		Catalogue: a.cat, Scenarios: names, Seeds: seeds, Shard: shard, Time: f.time, Workers: f.workers, Set: f.set, Hang: f.hang,

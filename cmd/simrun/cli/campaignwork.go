@@ -23,7 +23,7 @@ func (a *app) writeConfirmed(w io.Writer, k campaign.Kept, set []string) {
 	if k.IsCheaper {
 		what = "its shortest run so far is"
 	}
-	wrap(w, "", "  ", fmt.Sprintf("%s, %s %s seed %s%s", k.Identity, what, k.Scenario, scenarios.FormatSeed(k.Seed), note))
+	writeWrapped(w, "", "  ", fmt.Sprintf("%s, %s %s seed %s%s", k.Identity, what, k.Scenario, scenarios.FormatSeed(k.Seed), note))
 	writeProblems(w, k.Problem)
 	if k.IsCheaper {
 		writeCommands(w, "  ", a.commands(k, set)[:1])
@@ -36,7 +36,7 @@ func writeProblems(w io.Writer, err error) {
 	diverged, _ := errors.AsType[*campaign.DivergedError](err)
 	writeDiverged(w, diverged)
 	for _, problem := range problems(err) {
-		wrap(w, "  ", "  ", problem)
+		writeWrapped(w, "  ", "  ", problem)
 	}
 }
 
@@ -54,7 +54,7 @@ func writePurposes(w io.Writer, runs campaign.RunCounts) {
 		}
 	}
 	if len(parts) > 0 {
-		wrap(w, "  ", "    ", "runs by purpose: "+strings.Join(parts, ", "))
+		writeWrapped(w, "  ", "    ", "runs by purpose: "+strings.Join(parts, ", "))
 	}
 }
 
@@ -66,9 +66,9 @@ func writeUntriedAdditions(w io.Writer, r *scenarios.Result) {
 	}
 	const note = "its run has %s, and replay says whether it needs them"
 	if r.Evidence.Snapshots.BulkWrites > 0 {
-		wrap(w, "  ", "    ", fmt.Sprintf(note, "bulk writes"))
+		writeWrapped(w, "  ", "    ", fmt.Sprintf(note, "bulk writes"))
 	}
 	if r.Evidence.Snapshots.TimeJumps > 0 {
-		wrap(w, "  ", "    ", fmt.Sprintf(note, "time jumps"))
+		writeWrapped(w, "  ", "    ", fmt.Sprintf(note, "time jumps"))
 	}
 }

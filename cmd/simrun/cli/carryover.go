@@ -16,7 +16,7 @@ import (
 // its finding, r becomes the result of the new one.
 func (a *app) carryOver(path string, file *scenarios.SeedFile, r *campaign.Replayed, f *replayFlags) (written string, err error) {
 	if file.Expect.Verdict != scenarios.Violation || !campaign.HasOldRuntime(a.cat, file.Case) {
-		wrap(a.err, a.name+": ", "  ", path+": not carried over: that is for files that record a violation of real servers or Go tests with runtime 1.")
+		writeWrapped(a.err, a.name+": ", "  ", path+": not carried over: that is for files that record a violation of real servers or Go tests with runtime 1.")
 		return "", nil
 	}
 	ctx, release := untilInterrupted()
@@ -30,7 +30,7 @@ func (a *app) carryOver(path string, file *scenarios.SeedFile, r *campaign.Repla
 		if r.Outcome != campaign.Reproduced {
 			advice = "The old file does not reproduce it either, so use a build that has the bug."
 		}
-		wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: not carried over: with runtime 2, its run and %s lack the finding. %s", path, counted(f.search, "similar run"), advice))
+		writeWrapped(a.err, a.name+": ", "  ", fmt.Sprintf("%s: not carried over: with runtime 2, its run and %s lack the finding. %s", path, counted(f.search, "similar run"), advice))
 		return "", nil
 	case errors.Is(err, campaign.ErrNotReplayed):
 		return "", &failure{ExitNotDeterministic, fmt.Errorf("%s: %w", path, err)}

@@ -134,7 +134,7 @@ func writeTransactions(w io.Writer, r *CheckReport, note string) {
 	}
 	if note != "" {
 		fmt.Fprintln(w)
-		wrap(w, "", "", note)
+		writeWrapped(w, "", "", note)
 	}
 	writeReadings(w, r.Readings)
 }

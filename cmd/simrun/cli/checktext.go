@@ -33,10 +33,10 @@ func writeJudgement(w io.Writer, h *recorded.History, j *recorded.Judgement, ver
 		}
 	case j.Answered == 0:
 		fmt.Fprintln(w)
-		wrap(w, "", "", `No operation has a response, so nothing was checked. A response is an event with the type ok, or a line with an "end" and no error.`)
+		writeWrapped(w, "", "", `No operation has a response, so nothing was checked. A response is an event with the type ok, or a line with an "end" and no error.`)
 	case len(j.Undecided) > 0:
 		fmt.Fprintln(w)
-		wrap(w, "", "", fmt.Sprintf("The search gave up after %d steps. Values that are written only once need no search. --steps %d looks further.", steps, max(10*steps, recorded.DefaultSteps)))
+		writeWrapped(w, "", "", fmt.Sprintf("The search gave up after %d steps. Values that are written only once need no search. --steps %d looks further.", steps, max(10*steps, recorded.DefaultSteps)))
 	}
 	writeReadings(w, j.Readings)
 }
@@ -84,9 +84,9 @@ func writeRefusal(w io.Writer, h *recorded.History, r *recorded.Refusal) {
 	}
 	if len(r.Order) > 0 {
 		fmt.Fprintln(w)
-		wrap(w, "", "", fmt.Sprintf("This order of operations on the %s explains all responses that clients got before %s:", thing, r.Misfit.Lines()))
+		writeWrapped(w, "", "", fmt.Sprintf("This order of operations on the %s explains all responses that clients got before %s:", thing, r.Misfit.Lines()))
 		table.order(r.Order)
-		wrap(w, "", "", fmt.Sprintf("Then the %s %s.", thing, stateText(h, r.After)))
+		writeWrapped(w, "", "", fmt.Sprintf("Then the %s %s.", thing, stateText(h, r.After)))
 	}
 	title := "The first operation that fits into no order:"
 	if len(r.Order) == 0 && r.Key != "" {
@@ -94,7 +94,7 @@ func writeRefusal(w io.Writer, h *recorded.History, r *recorded.Refusal) {
 	}
 	table.section(title, r.Misfit)
 	if r.Unwritten != nil {
-		wrap(w, "", "", fmt.Sprintf("No operation wrote %s before this one ended.", sim.Printable(recorded.Show(*r.Unwritten))))
+		writeWrapped(w, "", "", fmt.Sprintf("No operation wrote %s before this one ended.", sim.Printable(recorded.Show(*r.Unwritten))))
 	}
 	if seen := r.Misfit.Seen; r.After != nil && seen != *r.After && recorded.Show(seen) == recorded.Show(*r.After) {
 		fmt.Fprintln(w, "The two values differ in the part that is not shown.")
@@ -152,7 +152,7 @@ func (t operationTable) gap(operations int) {
 func (t operationTable) section(title string, ops ...*recorded.Operation) {
 	if len(ops) > 0 {
 		fmt.Fprintln(t.w)
-		wrap(t.w, "", "", title)
+		writeWrapped(t.w, "", "", title)
 		t.rows(ops...)
 	}
 }

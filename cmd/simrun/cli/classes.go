@@ -89,26 +89,26 @@ func (a *app) packageOf(scenario string) string {
 // writeFailure writes the lines below that title. In the brief form, a command with the seed file follows.
 func (e entry) writeFailure(w io.Writer, isBrief bool) {
 	v, _ := e.Result.Primary()
-	wrap(w, "  | ", "  | ", cmp.Or(v.Message, v.Detail))
+	writeWrapped(w, "  | ", "  | ", cmp.Or(v.Message, v.Detail))
 	if _, remark, _ := strings.Cut(v.Detail, v.Parts.Failure); isBrief && v.Message != "" && v.Parts.Failure != "" {
 		writeItem(w, "", remark)
 	}
 	if e.Diagnosis.Reason != "" {
-		wrap(w, "  ", "    ", e.Diagnosis.Reason)
+		writeWrapped(w, "  ", "    ", e.Diagnosis.Reason)
 	}
 	writeLimitations(w, v)
 	if len(e.others) > 0 {
-		wrap(w, "  ", "    ", "the same cause fails "+strings.Join(e.others, ", "))
+		writeWrapped(w, "  ", "    ", "the same cause fails "+strings.Join(e.others, ", "))
 	}
 	if e.surplus > 0 {
-		wrap(w, "  ", "    ", "with this cause, but without a seed file or a class: "+counted(uint64(e.surplus), "more failure"))
+		writeWrapped(w, "  ", "    ", "with this cause, but without a seed file or a class: "+counted(uint64(e.surplus), "more failure"))
 	}
 	if e.File != "" && !isBrief {
 		fmt.Fprintf(w, "  %s\n", cmp.Or(e.Small, e.File))
 	}
 	for _, k := range e.later {
 		v, _ := k.Result.Primary()
-		wrap(w, "  then: ", "    ", cmp.Or(v.Message, v.Detail))
+		writeWrapped(w, "  then: ", "    ", cmp.Or(v.Message, v.Detail))
 		if k.File != "" {
 			fmt.Fprintf(w, "    %s\n", cmp.Or(k.Small, k.File))
 		}

@@ -4,7 +4,6 @@ import (
 	"io"
 	"os"
 	"runtime"
-	"unicode/utf8"
 )
 
 // colour is the number of a colour of terminals.
@@ -41,19 +40,4 @@ func verdictColour(code int) colour {
 		return yellow
 	}
 	return red
-}
-
-// width returns how many columns text takes. Codes of colours take none.
-func width(text string) int {
-	n := utf8.RuneCountInString(text)
-	for i := 0; i < len(text); i++ {
-		if text[i] != '\x1b' {
-			continue
-		}
-		for ; i < len(text) && text[i] != 'm'; i++ {
-			n--
-		}
-		n--
-	}
-	return n
 }

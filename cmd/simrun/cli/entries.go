@@ -28,10 +28,10 @@ func (a *app) writeKnownLines(w io.Writer, s *campaign.Summary, stored *storedCa
 		lines := a.messages.knownLines(f.Identity, limits)
 		for _, u := range s.Known {
 			if advice := a.adviceOnEntry(s, u, f.Identity, seen); advice != "" {
-				wrap(w, "  # ", "  # ", advice)
+				writeWrapped(w, "  # ", "  # ", advice)
 				lines = replacement(u, f.Identity, limits)
 			} else if u.Finding != f.Identity && u.Named().HasSameCall(f.Identity, seen) {
-				wrap(w, "  # ", "  # ", u.Place+" has the same call, but this finding has other callers.")
+				writeWrapped(w, "  # ", "  # ", u.Place+" has the same call, but this finding has other callers.")
 			}
 		}
 		fmt.Fprintf(w, "  %s\n", strings.Join(lines, "\n  "))
@@ -40,7 +40,7 @@ func (a *app) writeKnownLines(w io.Writer, s *campaign.Summary, stored *storedCa
 		return
 	}
 	for _, e := range stored.Renamed() {
-		wrap(w, "", "  ", e.RenameNote())
+		writeWrapped(w, "", "  ", e.RenameNote())
 		fmt.Fprintf(w, "  %s\n", strings.Join(e.Lines(), "\n  "))
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -115,7 +114,7 @@ func (a *app) explainFile(path string, all bool, follow []string, hang time.Dura
 	e, err := explain.Following(run.Record, run.signature, follow)
 	if errors.Is(err, explain.ErrPasses) && run.signature != "" { // another rule may be broken now
 		if e, err = explain.Following(run.Record, "", follow); err == nil {
-			wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: the run does not break %s any more; this is about %s", path, run.signature, e.Violation.Signature()))
+			writeWrapped(a.err, a.name+": ", "  ", fmt.Sprintf("%s: the run does not break %s any more; this is about %s", path, run.signature, e.Violation.Signature()))
 		}
 	}
 	if errors.Is(err, explain.ErrPasses) {
@@ -168,7 +167,7 @@ func (a *app) explainFile(path string, all bool, follow []string, hang time.Dura
 	case o.Markdown && run.saved && run.Case != "":
 		a.attach(w, &run, strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))+".seed", portable(run.Case))
 	case o.Markdown && !run.saved:
-		text, err := os.ReadFile(path)
+		text, err := recordfile.ReadSeedFile(path)
 		if err != nil {
 			return err
 		}

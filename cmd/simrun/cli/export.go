@@ -21,6 +21,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/run/recordfile"
+	"raftsim/internal/run/savedtext"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/explain"
 	"raftsim/internal/tools/export"
@@ -243,12 +244,12 @@ func (a *app) exportTest(cmd *cobra.Command, path string, f *exportFlags) ([]byt
 	if f.catalog == "" && a.cat.Traits(file.Case.Scenario).RunsTests {
 		return nil, fmt.Errorf("go test cannot replay a seed file of Go tests: keep the file, and run %s replay %s", a.name, campaign.Quoted(path))
 	}
-	text, err := os.ReadFile(path)
+	text, err := recordfile.ReadSeedFile(path)
 	if err != nil {
 		return nil, err
 	}
 	if file.Expect.Verdict == scenarios.Violation && file.Expect.Similar.Failed < 2 && shrink.Reseeds(a.cat, file.Case.Scenario) {
-		wrap(a.err, a.name+": ", "  ", path+": the file records too few similar runs that fail, so after a change the test can pass by luck. "+
+		writeWrapped(a.err, a.name+": ", "  ", path+": the file records too few similar runs that fail, so after a change the test can pass by luck. "+
 			"While the bug is there, shrink the file or replay it with --measure, and export it again.")
 	}
 	if f.catalog == "" && a.builds.GoScenarios != nil {
@@ -338,7 +339,7 @@ var firstSection = regexp.MustCompile(`(?m)^-- +(case\.toml|overrides|expect) +-
 // portable returns the text of a seed file for readers who do not have the file: without the part
 // for people, which names it, and without what follows the file in an issue.
 func portable(text string) string {
-	text = strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")
+	text = savedtext.WithLF([]byte(text))
 	if first := firstSection.FindStringIndex(text); first != nil {
 		text = text[first[0]:]
 	}

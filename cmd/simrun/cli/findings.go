@@ -20,11 +20,11 @@ import (
 // names the command that shows the run in the browser, unless a smaller case follows.
 func (a *app) writeFinding(w io.Writer, k campaign.Kept, f *campaignFlags) {
 	v, _ := k.Result.Primary()
-	wrap(w, "", "  ", fmt.Sprintf("%s, first in %s seed %s", a.paint(red, k.Identity)+f.night.label(k.Identity), k.Scenario, scenarios.FormatSeed(k.Seed)))
-	wrap(w, "  ", "  ", campaign.ViolationLine(v))
+	writeWrapped(w, "", "  ", fmt.Sprintf("%s, first in %s seed %s", a.paint(red, k.Identity)+f.night.label(k.Identity), k.Scenario, scenarios.FormatSeed(k.Seed)))
+	writeWrapped(w, "  ", "  ", campaign.ViolationLine(v))
 	fmt.Fprint(w, v.Notes("  "))
 	if k.Before != "" {
-		wrap(w, "  ", "  ", summary.KnownBefore(k.Before))
+		writeWrapped(w, "  ", "  ", summary.KnownBefore(k.Before))
 	}
 	if k.Earlier != "" {
 		wrapWords(w, "  ", "    ", []string{"found before:", k.Earlier})
@@ -52,9 +52,9 @@ func (a *app) writeSmaller(w io.Writer, k campaign.Kept) {
 	if !k.Shrunk.Whole {
 		shrunk = "shrunk so far to"
 	}
-	wrap(w, "", "  ", fmt.Sprintf("%s %s %s", subject, shrunk, k.Shrunk.After))
+	writeWrapped(w, "", "  ", fmt.Sprintf("%s %s %s", subject, shrunk, k.Shrunk.After))
 	if refuted := campaign.RefutedSentence(k.Shrunk); refuted != "" {
-		wrap(w, "  ", "  ", refuted)
+		writeWrapped(w, "  ", "  ", refuted)
 	}
 	commands := a.hints(k.Scenario).Small(k.Small)
 	if !k.Shrunk.Whole {
@@ -64,7 +64,7 @@ func (a *app) writeSmaller(w io.Writer, k campaign.Kept) {
 		commands = slices.Insert(commands, 0, a.goOnShrinking(k.Small))
 	}
 	if k.Unkept != nil {
-		wrap(w, "  ", "  ", k.Unkept.Error())
+		writeWrapped(w, "  ", "  ", k.Unkept.Error())
 	} else {
 		writeCommands(w, "  ", commands)
 	}
@@ -87,9 +87,9 @@ func (a *app) storedCase(k campaign.Kept) string {
 // has failed.
 func (a *app) writeUnshrunk(w io.Writer, k campaign.Kept, f *campaignFlags) {
 	if k.Unkept != nil {
-		wrap(w, "", "  ", fmt.Sprintf("%s: no smaller case: %v", k.Identity, k.Unkept))
+		writeWrapped(w, "", "  ", fmt.Sprintf("%s: no smaller case: %v", k.Identity, k.Unkept))
 	} else {
-		wrap(w, "", "  ", fmt.Sprintf("%s: no smaller case found %s", k.Identity, f.searchLimit(k)))
+		writeWrapped(w, "", "  ", fmt.Sprintf("%s: no smaller case found %s", k.Identity, f.searchLimit(k)))
 		writeCommands(w, "  ", []campaign.Command{a.goOnShrinking(k.File)})
 	}
 	fmt.Fprintln(w)
@@ -126,9 +126,9 @@ func writeDiverged(w io.Writer, e *campaign.DivergedError) {
 	if e == nil {
 		return
 	}
-	wrap(w, "  ", "  ", "not deterministic: the same seed gave another run the second time")
+	writeWrapped(w, "  ", "  ", "not deterministic: the same seed gave another run the second time")
 	for _, line := range e.Explain() {
-		wrap(w, "    ", "      ", line)
+		writeWrapped(w, "    ", "      ", line)
 	}
 }
 

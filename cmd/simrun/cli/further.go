@@ -48,15 +48,15 @@ func writeFurther(w io.Writer, cases []furtherCase) {
 			usual = append(usual, c.File)
 			continue
 		}
-		wrap(w, "  ", "    ", fmt.Sprintf("seed %s differs: %s", c.Seed, c.Differs))
+		writeWrapped(w, "  ", "    ", fmt.Sprintf("seed %s differs: %s", c.Seed, c.Differs))
 		if c.File == "" {
-			wrap(w, "    ", "    ", c.Problem)
+			writeWrapped(w, "    ", "    ", c.Problem)
 		} else {
 			fmt.Fprintf(w, "    %s\n", c.File)
 		}
 	}
 	if len(usual) > 0 {
-		wrap(w, "  ", "    ", "further cases with other log lines (no run has passed, so these lines may be usual):")
+		writeWrapped(w, "  ", "    ", "further cases with other log lines (no run has passed, so these lines may be usual):")
 		fmt.Fprintf(w, "    %s\n", strings.Join(usual, "\n    "))
 	}
 }
@@ -65,7 +65,7 @@ func writeFurther(w io.Writer, cases []furtherCase) {
 func writeAllFurther(w io.Writer, s *campaign.Summary) {
 	for _, f := range s.Findings {
 		if cases := furtherCases(s, f); len(cases) > 0 {
-			wrap(w, "", "  ", sim.Printable(f.Identity))
+			writeWrapped(w, "", "  ", sim.Printable(f.Identity))
 			writeFurther(w, cases)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftsim/internal/command/subject"
+	"raftsim/internal/report/wrap"
 )
 
 // writeHelp serves the flag --help. For the program and for campaign, which new users read first, it writes one screen.
@@ -43,15 +44,15 @@ func (a *app) writeFullHelp(cmd *cobra.Command) {
 }
 
 func (a *app) writeIntroduction(w io.Writer, cmd *cobra.Command) {
-	wrap(w, "", "", cmd.Short+".")
+	writeWrapped(w, "", "", cmd.Short+".")
 	fmt.Fprintln(w, "\nExamples:")
 	for _, example := range a.helpOf(cmd).Examples {
-		wrap(w, "  # ", "  # ", example.Purpose)
+		writeWrapped(w, "  # ", "  # ", example.Purpose)
 		fmt.Fprintln(w, foldCommand("  ", "      ", a.program()+" "+example.Line))
 	}
 	if cmd.HasParent() {
 		fmt.Fprintln(w)
-		wrap(w, "Usage: ", "         ", cmd.UseLine())
+		writeWrapped(w, "Usage: ", "         ", cmd.UseLine())
 	}
 }
 
@@ -93,7 +94,7 @@ func writeDescription(w io.Writer, text string) {
 	var paragraph []string
 	flush := func() {
 		if len(paragraph) > 0 {
-			wrap(w, "", "", strings.Join(paragraph, " "))
+			writeWrapped(w, "", "", strings.Join(paragraph, " "))
 		}
 		paragraph = nil
 	}
@@ -104,7 +105,7 @@ func writeDescription(w io.Writer, text string) {
 			continue
 		}
 		flush()
-		if width(line) <= columns {
+		if wrap.Width(line) <= columns {
 			fmt.Fprintln(w, line)
 			continue
 		}
@@ -112,7 +113,7 @@ func writeDescription(w io.Writer, text string) {
 			words = strings.TrimLeft(lastColumn, " ")
 		}
 		first := strings.TrimSuffix(line, words)
-		wrap(w, first, strings.Repeat(" ", width(first)), words)
+		writeWrapped(w, first, strings.Repeat(" ", wrap.Width(first)), words)
 	}
 	flush()
 }

@@ -89,23 +89,23 @@ func writeLikelihood(w io.Writer, r *likelihood.Result) {
 	}
 	fmt.Fprintln(w)
 	if r.Decided == nil && r.To > 0 {
-		wrap(w, "", "  ", fmt.Sprintf("No single step decided it: the violation became likely little by little between %s and %s.",
+		writeWrapped(w, "", "  ", fmt.Sprintf("No single step decided it: the violation became likely little by little between %s and %s.",
 			seconds(time.Duration(r.From)), seconds(time.Duration(r.To))))
 		return
 	}
 	if r.Decided == nil {
-		wrap(w, "", "  ", fmt.Sprintf("After no step does the violation become likely: %.0f%% at the beginning, %.0f%% at the end.",
+		writeWrapped(w, "", "  ", fmt.Sprintf("After no step does the violation become likely: %.0f%% at the beginning, %.0f%% at the end.",
 			100*r.Points[0].Share(), 100*r.Points[len(r.Points)-1].Share()))
 		return
 	}
-	wrap(w, "", "  ", fmt.Sprintf("Hard to avoid after step %d (%s): before it the violation follows in %.0f%% of the runs, after it in %.0f%%.",
+	writeWrapped(w, "", "  ", fmt.Sprintf("Hard to avoid after step %d (%s): before it the violation follows in %.0f%% of the runs, after it in %.0f%%.",
 		r.Decided.Step, seconds(time.Duration(r.Decided.At)), 100*r.Before.Share(), 100*r.Decided.Share()))
 	for i, line := range r.Events {
 		what := "fault"
 		if i == len(r.Events)-1 {
 			what = fmt.Sprintf("step %d", r.Decided.Step)
 		}
-		wrap(w, "  ", "    ", what+": "+sim.Printable(line))
+		writeWrapped(w, "  ", "    ", what+": "+sim.Printable(line))
 	}
 }
 

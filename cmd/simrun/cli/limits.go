@@ -63,7 +63,7 @@ func (a *app) limitsEntry(s *campaign.Summary, e entry) (title, details string) 
 	for _, refusal := range slices.Sorted(maps.Keys(byRefusal)) {
 		var line briefLine
 		line.name(refusal+". Tests", byRefusal[refusal])
-		wrap(w, "  ", "    ", line[0])
+		writeWrapped(w, "  ", "    ", line[0])
 	}
 	writeRefusedMessages(w, s)
 	tests = slices.DeleteFunc(tests, func(test string) bool { return test == "" })
@@ -107,7 +107,7 @@ func writeRefusedMessages(w io.Writer, s *campaign.Summary) {
 			return
 		}
 		distinct = append(distinct, words)
-		wrap(w, "  | ", "  | ", cmp.Or(v.Message, v.Detail))
+		writeWrapped(w, "  | ", "  | ", cmp.Or(v.Message, v.Detail))
 		if k.File != "" {
 			fmt.Fprintf(w, "    %s\n", k.File)
 		}

@@ -207,8 +207,8 @@ func writeDisturbances(w io.Writer, all []ListedDisturbance, forms formUsers, la
 	for _, d := range all {
 		if !shown[d.Form] {
 			shown[d.Form] = true
-			wrap(w, "", "      ", strings.ReplaceAll(d.Form, "|", " | "))
-			wrap(w, "    ", "    ", labelled(labels[faultname.Counter(d.Name)], d.Doc)+forms.where(d.Name, d.Form))
+			writeWrapped(w, "", "      ", strings.ReplaceAll(d.Form, "|", " | "))
+			writeWrapped(w, "    ", "    ", labelled(labels[faultname.Counter(d.Name)], d.Doc)+forms.where(d.Name, d.Form))
 		}
 		if set := list(d.Kinds); set != "" {
 			if users[set] == nil {
@@ -238,11 +238,11 @@ func writeDisturbances(w io.Writer, all []ListedDisturbance, forms formUsers, la
 		"Recorded lines may have a word like ~1 before the \"=\": a number for the content of the message. You can leave it out.",
 	} {
 		if !strings.HasPrefix(text, "In aim-") || forms["aim-members"] != nil {
-			wrap(w, "", "  ", text)
+			writeWrapped(w, "", "  ", text)
 		}
 	}
 	for _, set := range sets {
-		wrap(w, "", "  ", fmt.Sprintf("KIND of %s%s: %s", list(users[set]), where[set], set))
+		writeWrapped(w, "", "  ", fmt.Sprintf("KIND of %s%s: %s", list(users[set]), where[set], set))
 	}
 }
 
@@ -282,7 +282,7 @@ func (a *app) listOptions() error {
 			rows = append(rows, row{o.Key + "=" + o.Default, o.Doc})
 		}
 		writeTable(w, "", longestName, rows)
-		wrap(w, "\n", "", "COUNT x CHANCE, like \"4 x 1/2\": up to 4 times, each time with a probability of 1/2. Fractions are ratios, like \"1/100\".")
+		writeWrapped(w, "\n", "", "COUNT x CHANCE, like \"4 x 1/2\": up to 4 times, each time with a probability of 1/2. Fractions are ratios, like \"1/100\".")
 	})
 }
 
@@ -307,7 +307,7 @@ func (a *app) listCounters() error {
 			writeTable(w, "  ", longestName, rows)
 			fmt.Fprintln(w)
 		}
-		wrap(w, "", "", "Names in brackets after a situation (case_...) are rows of scenarios/REQUIREMENTS.md.")
+		writeWrapped(w, "", "", "Names in brackets after a situation (case_...) are rows of scenarios/REQUIREMENTS.md.")
 	})
 }
 
@@ -338,19 +338,19 @@ func (a *app) listRules(only string) error {
 				fmt.Fprintf(w, "%s: %s\n", rules[i].Property, r.Property)
 			}
 			fmt.Fprintf(w, "  %s\n", r.Signature)
-			wrap(w, "      ", "      ", r.Doc)
+			writeWrapped(w, "      ", "      ", r.Doc)
 			if r.Decision != "" {
-				wrap(w, "      ", "      ", "Checked when "+r.Decision+".")
+				writeWrapped(w, "      ", "      ", "Checked when "+r.Decision+".")
 			}
 			if r.Conditions != "" {
-				wrap(w, "      ", "      ", r.Conditions)
+				writeWrapped(w, "      ", "      ", r.Conditions)
 			}
 		}
-		wrap(w, "\n", "", "A rule without \"Checked when\" checks the effect of many decisions, such as the responses to clients.")
+		writeWrapped(w, "\n", "", "A rule without \"Checked when\" checks the effect of many decisions, such as the responses to clients.")
 		if !slices.ContainsFunc(all, func(r ListedRule) bool { return strings.Contains(r.Doc+r.Conditions, "§") }) {
 			return
 		}
-		wrap(w, "\n", "", "The paper is \"In Search of an Understandable Consensus Algorithm (Extended Version)\" by Diego Ongaro and "+
+		writeWrapped(w, "\n", "", "The paper is \"In Search of an Understandable Consensus Algorithm (Extended Version)\" by Diego Ongaro and "+
 			"John Ousterhout, 2014. The thesis is \"Consensus: Bridging Theory and Practice\" by Diego Ongaro, 2014.")
 	})
 }

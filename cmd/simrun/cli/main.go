@@ -258,7 +258,7 @@ func (a *app) explain(err error) int {
 		for line := range strings.SplitSeq(a.name+": "+err.Error(), "\n") {
 			text := strings.TrimLeft(line, " ")
 			indent := line[:len(line)-len(text)]
-			wrap(a.err, indent, indent+"  ", text)
+			writeWrapped(a.err, indent, indent+"  ", text)
 		}
 	case errors.As(err, new(*subject.BuildError)):
 		fmt.Fprintln(a.err, a.name+":", err)

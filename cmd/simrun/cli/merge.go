@@ -105,17 +105,17 @@ func (a *app) merge(dirs []string, out string, expect store.Expect) error {
 	r.ExitCode, r.Stores, r.Copied, r.Skipped = a.code, len(from), merged.Copied, skippedFiles(merged.Skipped, merged.History.Skipped)
 	return a.writeStoreResult(r, func(w io.Writer) {
 		for _, why := range r.LeftOut {
-			wrap(w, "", "  ", "left out: "+sim.Printable(why))
+			writeWrapped(w, "", "  ", "left out: "+sim.Printable(why))
 		}
 		writeSkipped(w, r.Skipped)
-		wrap(w, "", "  ", fmt.Sprintf("merged %s into %s: %s", counted(uint64(r.Stores), "store"), sim.Printable(out), counted(uint64(r.Copied), "new file")))
+		writeWrapped(w, "", "  ", fmt.Sprintf("merged %s into %s: %s", counted(uint64(r.Stores), "store"), sim.Printable(out), counted(uint64(r.Copied), "new file")))
 		result := "green"
 		if a.code != ExitPass {
 			result = "not green"
 		}
-		wrap(w, "", "  ", a.paint(verdictColour(a.code), fmt.Sprintf("night %s: %s, %s", sim.Printable(cmp.Or(r.Night, "unknown")), counted(r.Runs, "run"), result)))
+		writeWrapped(w, "", "  ", a.paint(verdictColour(a.code), fmt.Sprintf("night %s: %s, %s", sim.Printable(cmp.Or(r.Night, "unknown")), counted(r.Runs, "run"), result)))
 		for _, reason := range r.Reasons {
-			wrap(w, "  ", "    ", sim.Printable(reason))
+			writeWrapped(w, "  ", "    ", sim.Printable(reason))
 		}
 	})
 }
@@ -134,7 +134,7 @@ func skippedFiles(lists ...[]store.Skipped) []skippedFile {
 func writeSkipped(w io.Writer, files []skippedFile) {
 	for _, k := range files {
 		fmt.Fprintln(w, "skipped:", sim.Printable(k.Path))
-		wrap(w, "  ", "  ", sim.Printable(k.Why))
+		writeWrapped(w, "  ", "  ", sim.Printable(k.Why))
 	}
 }
 

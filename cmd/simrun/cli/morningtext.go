@@ -47,7 +47,7 @@ func (a *app) writeMorningText(m *nightreport.Report, o *nightreport.Outline) er
 func partLines(parts []string) string {
 	var text strings.Builder
 	for _, part := range parts {
-		wrap(&text, "  - ", "    ", part)
+		writeWrapped(&text, "  - ", "    ", part)
 	}
 	return text.String()
 }
@@ -59,7 +59,7 @@ func (a *app) writeLists(w io.Writer, lists []nightreport.List) {
 		}
 		fmt.Fprintf(w, "== %s\n", section.Title)
 		for _, l := range section.Lines {
-			wrap(w, "", "  ", l.Text)
+			writeWrapped(w, "", "  ", l.Text)
 			fmt.Fprint(w, partLines(l.Parts))
 		}
 	}
@@ -108,16 +108,16 @@ func (a *app) writeCard(w io.Writer, c *nightreport.Card) {
 	if c.Counts {
 		title = a.paint(red, title)
 	}
-	wrap(w, "", "    ", title)
+	writeWrapped(w, "", "    ", title)
 	if !c.Open {
-		wrap(w, "  ", "  ", c.Brief)
+		writeWrapped(w, "  ", "  ", c.Brief)
 		writeCommands(w, "  ", c.Replay())
 		return
 	}
-	wrap(w, "  ", "  ", c.Sentence)
-	wrap(w, "  ", "  ", c.Brief)
+	writeWrapped(w, "  ", "  ", c.Sentence)
+	writeWrapped(w, "  ", "  ", c.Brief)
 	for _, f := range c.Facts {
-		wrap(w, fmt.Sprintf("  %-10s ", f.Name+":"), strings.Repeat(" ", 13), f.Text)
+		writeWrapped(w, fmt.Sprintf("  %-10s ", f.Name+":"), strings.Repeat(" ", 13), f.Text)
 	}
 	if c.Page != "" {
 		fmt.Fprintf(w, "  %-10s %s\n", "page:", c.Page)
@@ -138,7 +138,7 @@ func writeExplanations(w io.Writer, groups []nightreport.Group) {
 		for _, c := range g.Cards {
 			if len(c.Explanation) > 0 {
 				fmt.Fprintln(w)
-				wrap(w, "== ", "   ", "Explanation of "+c.Title)
+				writeWrapped(w, "== ", "   ", "Explanation of "+c.Title)
 			}
 			for _, line := range c.Explanation {
 				fmt.Fprintln(w, strings.TrimRight("| "+line, " "))

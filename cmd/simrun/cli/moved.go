@@ -40,14 +40,14 @@ func (a *app) noteOtherBuild(path string, file *scenarios.SeedFile) {
 		if file.Expect.Similar.Runs == 0 {
 			note += " To check a fix here, first replay it here with the bug and with --measure."
 		}
-		wrap(a.err, a.name+": ", "  ", note)
+		writeWrapped(a.err, a.name+": ", "  ", note)
 		return
 	}
 	if !a.cat.OtherBuild(file) {
 		return
 	}
 	const note = "the file is from another build of the program, so the run can differ. Settings other than those at the top of the file count too."
-	wrap(a.err, a.name+": ", "  ", path+": "+note)
+	writeWrapped(a.err, a.name+": ", "  ", path+": "+note)
 }
 
 // findMoved looks near the case of a file for the violation that the file records and its run does
@@ -101,7 +101,7 @@ func (a *app) similarRun(ctx context.Context, path string, file *scenarios.SeedF
 		note = fmt.Sprintf("a search of up to %s does not find the violation either.", counted(runs, "similar run"))
 	}
 	if a.cat.OtherBuild(file) {
-		wrap(a.err, a.name+": ", "  ", path+": "+note)
+		writeWrapped(a.err, a.name+": ", "  ", path+": "+note)
 	}
 	return nil, nil
 }

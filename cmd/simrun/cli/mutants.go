@@ -220,10 +220,10 @@ func writeMutants(w io.Writer, r *mutants.Report, own bool) {
 		if c.Err != nil {
 			silent = "failed: " + oneLine(c.Err)
 		}
-		wrap(w, "", "  ", fmt.Sprintf("self-check: %d runs of the unmodified program in %.2fs of CPU, %s", c.Runs, c.CPU.Seconds(), silent))
+		writeWrapped(w, "", "  ", fmt.Sprintf("self-check: %d runs of the unmodified program in %.2fs of CPU, %s", c.Runs, c.CPU.Seconds(), silent))
 	}
 	if len(r.Untried) > 0 {
-		wrap(w, "", "  ", "interrupted; not tried: "+list(r.Untried))
+		writeWrapped(w, "", "  ", "interrupted; not tried: "+list(r.Untried))
 	}
 	caught, tried := r.Count()
 	fmt.Fprintf(w, "%d of %d caught with up to %s of CPU for each hunt\n", caught, tried, r.Time)
@@ -233,10 +233,10 @@ func writeMutants(w io.Writer, r *mutants.Report, own bool) {
 		if s.MedianDeliveries > 0 {
 			text = fmt.Sprintf("%d smallest cases: median %s and %.2fs of CPU", s.Cases, counted(uint64(s.MedianDeliveries), "delivered message"), s.MedianCPU.Seconds())
 		}
-		wrap(w, "", "  ", text)
+		writeWrapped(w, "", "  ", text)
 	}
 	if s, ok := r.Survived(); ok {
-		wrap(w, "", "  ", s.String())
+		writeWrapped(w, "", "  ", s.String())
 	}
 	if r.Scratch != "" {
 		fmt.Fprintln(w, "kept:", r.Scratch)
@@ -253,21 +253,21 @@ func writeMutant(w io.Writer, row *mutants.Row, own bool) {
 	}
 	switch {
 	case row.Err != nil:
-		wrap(w, "", "  ", fmt.Sprintf("%s: %s: %s", name, row.Outcome(), oneLine(row.Err)))
+		writeWrapped(w, "", "  ", fmt.Sprintf("%s: %s: %s", name, row.Outcome(), oneLine(row.Err)))
 	case !row.Caught():
-		wrap(w, "", "  ", fmt.Sprintf("%s: not caught%s: %d runs, %.2fs of CPU", name, where, row.Runs, row.CPU.Seconds()))
+		writeWrapped(w, "", "  ", fmt.Sprintf("%s: not caught%s: %d runs, %.2fs of CPU", name, where, row.Runs, row.CPU.Seconds()))
 	case row.Scenario == "":
-		wrap(w, "", "  ", fmt.Sprintf("%s: caught by %s", name, row.Hit.Signature))
+		writeWrapped(w, "", "  ", fmt.Sprintf("%s: caught by %s", name, row.Hit.Signature))
 	default:
-		wrap(w, "", "  ", fmt.Sprintf("%s: caught%s by %s: run %d, seed %s, %.2fs of CPU",
+		writeWrapped(w, "", "  ", fmt.Sprintf("%s: caught%s by %s: run %d, seed %s, %.2fs of CPU",
 			name, where, row.Hit.Signature, row.Hit.FirstRun, scenarios.FormatSeed(row.Hit.FirstSeed), row.CPU.Seconds()))
 	}
-	wrap(w, "  ", "    ", row.Patch.Title)
+	writeWrapped(w, "  ", "    ", row.Patch.Title)
 	switch {
 	case row.Compared > 0 && row.Differ == 0:
-		wrap(w, "  ", "    ", fmt.Sprintf("the patch changes no run of %d seeds: name a scenario that executes the changed code with --scenario", row.Compared))
+		writeWrapped(w, "  ", "    ", fmt.Sprintf("the patch changes no run of %d seeds: name a scenario that executes the changed code with --scenario", row.Compared))
 	case row.Compared > 0:
-		wrap(w, "  ", "    ", fmt.Sprintf("the patch changes %d of %d runs, but no run broke %s: try a longer --time, other scenarios, or other rules with --violates",
+		writeWrapped(w, "  ", "    ", fmt.Sprintf("the patch changes %d of %d runs, but no run broke %s: try a longer --time, other scenarios, or other rules with --violates",
 			row.Differ, row.Compared, strings.Join(row.Patch.Judges(), " or ")))
 	}
 	switch {
@@ -281,26 +281,26 @@ func writeMutant(w io.Writer, row *mutants.Row, own bool) {
 		}
 		writeCommands(w, "  ", []campaign.Command{{What: "reproduce", Line: strings.Join(words, " ")}})
 	case own && row.Caught() && row.Scenario != "":
-		wrap(w, "  ", "    ", "to make that run again, add --keep")
+		writeWrapped(w, "  ", "    ", "to make that run again, add --keep")
 	}
 	switch small := row.Small; {
 	case row.Unshrunk != nil:
-		wrap(w, "  ", "    ", "no smaller case: "+oneLine(row.Unshrunk))
+		writeWrapped(w, "  ", "    ", "no smaller case: "+oneLine(row.Unshrunk))
 	case small != nil:
 		shrunk := "shrunk to"
 		if !small.Finished {
 			shrunk = "shrunk so far to"
 		}
-		wrap(w, "  ", "    ", fmt.Sprintf("%s %s in %.2fs of CPU", shrunk, shrink.Size{
+		writeWrapped(w, "  ", "    ", fmt.Sprintf("%s %s in %.2fs of CPU", shrunk, shrink.Size{
 			Servers: small.Servers, Clients: small.Clients, Faults: small.Faults, Elections: small.Elections, Operations: small.Operations, Options: small.Options,
 			Deliveries: small.Deliveries,
 		}, small.CPU.Seconds()))
 	}
 	if row.Survival != nil {
-		wrap(w, "  ", "    ", row.Survival.String())
+		writeWrapped(w, "  ", "    ", row.Survival.String())
 	}
 	if besides := seenList(row.Seen, row.Hit); besides != "" {
-		wrap(w, "  ", "    ", "besides: "+besides)
+		writeWrapped(w, "  ", "    ", "besides: "+besides)
 	}
 }
 

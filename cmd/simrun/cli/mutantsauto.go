@@ -139,16 +139,16 @@ func writeAuto(w io.Writer, r *auto.Report) {
 	}
 	for i := range r.Results {
 		if one := &r.Results[i]; one.Excused() {
-			wrap(w, "", "  ", fmt.Sprintf("%s: harmless: %s", one.ID, one.Harmless))
+			writeWrapped(w, "", "  ", fmt.Sprintf("%s: harmless: %s", one.ID, one.Harmless))
 		}
 	}
 	for i := range r.Results {
 		if one := &r.Results[i]; one.Harmless != "" && one.Class == auto.Caught {
-			wrap(w, "", "  ", fmt.Sprintf("%s: the list calls it harmless, but %s broke %s", one.ID, one.Run, one.Rule))
+			writeWrapped(w, "", "  ", fmt.Sprintf("%s: the list calls it harmless, but %s broke %s", one.ID, one.Run, one.Rule))
 		}
 	}
 	for _, h := range r.Unmatched {
-		wrap(w, "", "  ", h.Unmatched())
+		writeWrapped(w, "", "  ", h.Unmatched())
 	}
 	writeClasses(w, r)
 	if r.Untried > 0 {
@@ -156,14 +156,14 @@ func writeAuto(w io.Writer, r *auto.Report) {
 	}
 	caught := r.Count("", auto.Caught)
 	unseen := r.Count("", auto.NotSeen) + r.Count("", auto.Failed)
-	wrap(w, "", "  ", fmt.Sprintf("%d of %d bugs that change runs caught with up to %s of CPU for each; %d harmless, %d not seen",
+	writeWrapped(w, "", "  ", fmt.Sprintf("%d of %d bugs that change runs caught with up to %s of CPU for each; %d harmless, %d not seen",
 		caught, caught+unseen+r.CountExcused(""), r.Time, r.CountExcused(""), unseen))
 	if unseen > 0 {
 		text := "A bug that is not seen shows a gap in the checkers or the faults, or is harmless. Enter a harmless one in " + auto.HarmlessFile + ", with the reason."
 		if r.Program == "" {
 			text += " To get a command that repeats its first other run, add --keep."
 		}
-		wrap(w, "", "  ", text)
+		writeWrapped(w, "", "  ", text)
 	}
 	if refused := r.Count("", auto.Refused); refused > 0 {
 		fmt.Fprintf(w, "%s not counted, because the program refuses to run with them\n", counted(uint64(refused), "bug"))
@@ -177,16 +177,16 @@ func writeUnseen(w io.Writer, r *auto.Result, program string) {
 	if r.Class == auto.Failed {
 		what = "failed: " + r.Failure
 	}
-	wrap(w, "", "  ", fmt.Sprintf("%s: %s", r.ID, what))
-	wrap(w, "  ", "    ", fmt.Sprintf("%s:%d, first other run: %s", r.File, r.Line, r.Other))
-	wrap(w, "  ", "    ", "before: "+r.Before)
-	wrap(w, "  ", "    ", "after:  "+r.After)
+	writeWrapped(w, "", "  ", fmt.Sprintf("%s: %s", r.ID, what))
+	writeWrapped(w, "  ", "    ", fmt.Sprintf("%s:%d, first other run: %s", r.File, r.Line, r.Other))
+	writeWrapped(w, "  ", "    ", "before: "+r.Before)
+	writeWrapped(w, "  ", "    ", "after:  "+r.After)
 	if program != "" {
 		line := fmt.Sprintf("%s=%d %s run %s --seed %d", auto.Variable, r.Number, campaign.Quoted(program), r.Other.Scenario, r.Other.Seed)
 		writeCommands(w, "  ", []campaign.Command{{What: "reproduce", Line: line}})
 	}
 	if r.Undecided > 0 {
-		wrap(w, "  ", "    ", fmt.Sprintf("%s undecided: %s", counted(r.Undecided, "run"), r.Why))
+		writeWrapped(w, "  ", "    ", fmt.Sprintf("%s undecided: %s", counted(r.Undecided, "run"), r.Why))
 	}
 }
 

@@ -130,19 +130,19 @@ func (a *app) mutantsScoreboard(cmd *cobra.Command, f *mutantsFlags) error {
 	}
 	w := bufio.NewWriter(a.out)
 	t := board.Totals()
-	wrap(w, "", "  ", fmt.Sprintf("%d of %d bugs caught; checkers of clients alone catch %d of %d", t.Caught, t.Bugs, t.Alone, t.HuntedAlone))
+	writeWrapped(w, "", "  ", fmt.Sprintf("%d of %d bugs caught; checkers of clients alone catch %d of %d", t.Caught, t.Bugs, t.Alone, t.HuntedAlone))
 	if len(uncaught) > 0 {
-		wrap(w, "", "  ", "not caught: "+list(uncaught))
+		writeWrapped(w, "", "  ", "not caught: "+list(uncaught))
 	}
 	if len(lost) > 0 {
-		wrap(w, "", "  ", fmt.Sprintf("caught before, by %s: %s", f.scoreboard.compare, list(lost)))
+		writeWrapped(w, "", "  ", fmt.Sprintf("caught before, by %s: %s", f.scoreboard.compare, list(lost)))
 	}
 	if len(missing) > 0 {
 		text := fmt.Sprintf("caught before, by %s, and not measured: %s", f.scoreboard.compare, list(missing))
 		if len(c.Patches) == 0 {
 			text += "; testdata/mutants has no such patch: name the file of each with --patch"
 		}
-		wrap(w, "", "  ", text)
+		writeWrapped(w, "", "  ", text)
 	}
 	if changed("scoreboard") {
 		fmt.Fprintln(w, "written:", f.scoreboard.file)

@@ -167,9 +167,9 @@ func (n *storedCampaign) writeStart() {
 	case a.quiet:
 		return
 	}
-	wrap(a.err, "", "  ", text)
+	writeWrapped(a.err, "", "  ", text)
 	if f.config.Shard.Count > 1 && f.store.build == "" && night.HasPaths() && !a.quiet {
-		wrap(a.err, "", "  ", "All shards must be of one build: run copies of one program, or compile it with -trimpath.")
+		writeWrapped(a.err, "", "  ", "All shards must be of one build: run copies of one program, or compile it with -trimpath.")
 	}
 }
 

@@ -49,8 +49,8 @@ func (n *storedCampaign) tell(r night.Replayed, show *progress) {
 			where = "in a stored case of " + r.Identity
 		}
 		var text strings.Builder
-		wrap(&text, "", "  ", a.paint(red, sim.Printable(r.Finding()))+n.label(r.Finding())+", "+sim.Printable(where))
-		wrap(&text, "  ", "  ", sim.Printable(r.Detail))
+		writeWrapped(&text, "", "  ", a.paint(red, sim.Printable(r.Finding()))+n.label(r.Finding())+", "+sim.Printable(where))
+		writeWrapped(&text, "  ", "  ", sim.Printable(r.Detail))
 		writeCommands(&text, "  ", a.hints(r.Scenario).File(n.fileOf(&r))[:1])
 		show.find(text.String() + "\n")
 	}

@@ -70,6 +70,6 @@ func untriedNotes(left contract.Untried) []string {
 // writeNotes writes each note as a paragraph.
 func writeNotes(w io.Writer, indent string, notes []string) {
 	for _, note := range notes {
-		wrap(w, indent, indent+"  ", note)
+		writeWrapped(w, indent, indent+"  ", note)
 	}
 }

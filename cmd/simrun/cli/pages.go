@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/run/recordfile"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/shrink"
 	"raftsim/internal/tools/view"
@@ -123,7 +124,7 @@ func (p *pager) writePage(source, path string) error {
 	if err != nil {
 		return err
 	}
-	text, err := os.ReadFile(source)
+	text, err := recordfile.ReadSeedFile(source)
 	if err != nil {
 		return err
 	}

@@ -72,7 +72,7 @@ func (a *app) powerLoss(o powerloss.Options) error {
 		return a.writeJSON("powerloss", &report)
 	}
 	w := bufio.NewWriter(a.out)
-	wrap(w, "", "  ", fmt.Sprintf("power loss: %d states of the disk tried, %d of them different, for %d losses in %d operations", r.Tried, r.States, r.Points, r.Operations))
+	writeWrapped(w, "", "  ", fmt.Sprintf("power loss: %d states of the disk tried, %d of them different, for %d losses in %d operations", r.Tried, r.States, r.Points, r.Operations))
 	fmt.Fprintf(w, "  %d more states after a second loss, during recovery\n", r.Nested)
 	fmt.Fprintf(w, "  %d states with a torn tail; at most %d sectors and %d names were not synced\n", r.Torn, r.MaxSectors, r.MaxNames)
 	writeTested(w, "", report.Tested)

@@ -62,7 +62,7 @@ func (a *app) focusedRecord(c *scenarios.Case, text []byte, name string, hang ti
 
 func (a *app) noteDifference(name, difference string) {
 	if difference != "" {
-		wrap(a.err, a.name+": ", "  ", name+": "+difference)
+		writeWrapped(a.err, a.name+": ", "  ", name+": "+difference)
 	}
 }
 

@@ -316,7 +316,7 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 	} else if err := a.writeExplicit(file, f); err != nil {
 		written, failed = "", errors.Join(failed, err)
 	} else if note := a.explicitLacks(file, &own); note != "" {
-		wrap(a.err, a.name+": ", "  ", written+": "+note)
+		writeWrapped(a.err, a.name+": ", "  ", written+": "+note)
 	}
 	failed = a.after(cmp.Or(failed, single.interrupted()))
 	report, err := a.reportReplay(path, written, file, r, f, diverged, a.setupAdvice(file.Case, r.Result, f.hang))
@@ -435,16 +435,16 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	w := bufio.NewWriter(a.out)
 	wrapWords(w, "", "  ", append([]string{path + ":"}, strings.Fields(a.paint(verdictColour(a.code), r.Summary()))...))
 	if !r.Unstated && (r.Outcome == campaign.Different || r.Outcome == campaign.NotReached) {
-		wrap(w, "  ", "    ", "recorded was "+file.Expect.Verdict.String()+" "+file.Expect.Signature)
+		writeWrapped(w, "  ", "    ", "recorded was "+file.Expect.Verdict.String()+" "+file.Expect.Signature)
 	}
 	if r.Outcome == campaign.Another {
-		wrap(w, "  ", "    ", "recorded was "+file.Expect.Identity)
+		writeWrapped(w, "  ", "    ", "recorded was "+file.Expect.Identity)
 		if a.cat.Traits(file.Case.Scenario).RunsTests {
-			wrap(w, "  ", "  ", "The name of a finding has the test's failing line and its message. If you have edited these, the bug can be the same.")
+			writeWrapped(w, "  ", "  ", "The name of a finding has the test's failing line and its message. If you have edited these, the bug can be the same.")
 		}
 	}
 	for _, doubt := range doubts {
-		wrap(w, "  ", "  ", doubt)
+		writeWrapped(w, "  ", "  ", doubt)
 	}
 	writeUndecided(w, r.Result)
 	a.writeViolations(w, r.Result, findingOf(r.Result, file.Expect))
@@ -486,7 +486,7 @@ func (a *app) writeReplayFigures(w io.Writer, file *scenarios.SeedFile, r *campa
 		if other := a.otherArchitecture(file); other != "" {
 			why = "the file is from " + other + ", and each architecture has its own digests"
 		}
-		wrap(w, "  ", "    ", fmt.Sprintf("the digest recorded was %s: %s", scenarios.FormatDigest(file.Expect.Digest), why))
+		writeWrapped(w, "  ", "    ", fmt.Sprintf("the digest recorded was %s: %s", scenarios.FormatDigest(file.Expect.Digest), why))
 	}
 	recorded := "recorded "
 	if r.Unstated { // the file was written by hand

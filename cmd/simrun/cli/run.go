@@ -224,7 +224,7 @@ func (a *app) reportRun(c *scenarios.Case, res *scenarios.Result, diverged *camp
 		return nil
 	}
 	w := bufio.NewWriter(a.out)
-	wrap(w, "", "  ", title)
+	writeWrapped(w, "", "  ", title)
 	writeUndecided(w, res)
 	a.writeViolations(w, res, "")
 	writeUnfinished(w, res, f.experiments, commands)
@@ -261,7 +261,7 @@ func verdictWords(res *scenarios.Result) string {
 // writeUndecided lists the questions that no judge could decide.
 func writeUndecided(w io.Writer, res *scenarios.Result) {
 	if res.Verdict == scenarios.Inconclusive && res.Undecided != "" {
-		wrap(w, "  ", "  ", sim.Printable(res.Undecided))
+		writeWrapped(w, "  ", "  ", sim.Printable(res.Undecided))
 	}
 }
 
@@ -276,7 +276,7 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == named || v.HasIdentity(named) }); at >= 0 {
 		primary = res.Violations[at]
 	}
-	wrap(w, "  ", "  ", campaign.ViolationLine(primary))
+	writeWrapped(w, "  ", "  ", campaign.ViolationLine(primary))
 	fmt.Fprint(w, primary.Notes("  "))
 	var others []string
 	for _, v := range campaign.Others(res.Violations, names.Of(primary)) {
@@ -285,7 +285,7 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 			name = sim.Printable(names.Of(v))
 		}
 		if others = append(others, name); a.verbose {
-			wrap(w, "  also: ", "    ", campaign.ViolationLine(v))
+			writeWrapped(w, "  also: ", "    ", campaign.ViolationLine(v))
 		}
 	}
 	if len(others) > 0 && !a.verbose {
@@ -293,13 +293,13 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 		if res.InOrder && primary.Identity() == res.Identity() {
 			label = "  likely consequences: "
 		}
-		wrap(w, label, "    ", list(others))
+		writeWrapped(w, label, "    ", list(others))
 	}
 	if name := names.Of(primary); name != primary.Signature() {
-		wrap(w, "  finding: ", "    ", sim.Printable(name))
+		writeWrapped(w, "  finding: ", "    ", sim.Printable(name))
 	}
 	if names.OfTrials(primary) != "" {
-		wrap(w, "  symptom: ", "    ", sim.Printable(primary.Identity()))
+		writeWrapped(w, "  symptom: ", "    ", sim.Printable(primary.Identity()))
 	}
 }
 

@@ -75,7 +75,7 @@ func (a *app) checkSetup(ctx context.Context, f *campaignFlags, show *progress) 
 	if !report.violation.Harm.Deadlock {
 		head += " The cause is usually the setup, but can be a bug."
 	}
-	wrap(&text, "", "  ", head)
+	writeWrapped(&text, "", "  ", head)
 	if a.isBrief() { // the summary has the rest
 		writeItem(&text, "finding: ", report.Identity)
 	} else {
@@ -141,7 +141,7 @@ func (a *app) hadFaults(c *scenarios.Case, res *scenarios.Result) bool {
 func (a *app) writeAdvice(w io.Writer, res *scenarios.Result, advice []string) {
 	for _, text := range advice {
 		if res.Verdict == scenarios.Violation {
-			wrap(w, "  setup: ", "    ", sim.Printable(text))
+			writeWrapped(w, "  setup: ", "    ", sim.Printable(text))
 		} else {
 			fmt.Fprintf(a.err, "%s: in a run without faults, %s\n", a.name, sim.Printable(text))
 		}

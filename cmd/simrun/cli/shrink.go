@@ -145,7 +145,7 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 			found = append(found, r)
 			if text := r.After.String(); text != last {
 				last = text
-				wrap(a.err, "", "  ", fmt.Sprintf("%d runs: %s", r.Runs, text))
+				writeWrapped(a.err, "", "  ", fmt.Sprintf("%d runs: %s", r.Runs, text))
 			}
 		},
 	})
@@ -271,21 +271,21 @@ func (a *app) reportShrunk(from *original, res *shrink.Result, end searchEnd, f 
 	fmt.Fprintf(w, "%s: %s\n", f.out, res.Identity)
 	a.writeViolations(w, res.Recorded, res.Identity)
 	writeTested(w, "  ", a.tested(res.Case.Scenario))
-	wrap(w, "  before: ", "    ", res.Before.String())
-	wrap(w, "  after:  ", "    ", res.After.String()+fmt.Sprintf(" (%s)", counted(res.Runs, "run")))
+	writeWrapped(w, "  before: ", "    ", res.Before.String())
+	writeWrapped(w, "  after:  ", "    ", res.After.String()+fmt.Sprintf(" (%s)", counted(res.Runs, "run")))
 	if res.Similar.Runs > 0 {
 		fmt.Fprintf(w, "  %v similar runs fail\n", res.Similar)
 	}
 	if refuted := campaign.RefutedSentence(res); refuted != "" {
-		wrap(w, "  ", "  ", refuted)
+		writeWrapped(w, "  ", "  ", refuted)
 	}
 	if from.notes.Lost != "" {
-		wrap(w, "  ", "    ", "keep both cases, because this one differs from "+sim.Printable(from.notes.Lost))
+		writeWrapped(w, "  ", "    ", "keep both cases, because this one differs from "+sim.Printable(from.notes.Lost))
 	} else if from.notes.Passing == "" && len(from.run.Lines) > len(res.Recorded.Lines) {
 		fmt.Fprintln(w, "  it lacks some log lines of the original: --passing 10 tells if they are rare")
 	}
 	if end.by != "" {
-		wrap(w, "  ", "    ", "the search was cut short by "+end.by)
+		writeWrapped(w, "  ", "    ", "the search was cut short by "+end.by)
 	}
 	writeCommands(w, "  ", goOn)
 	const mostLines = 20
@@ -340,7 +340,7 @@ func (a *app) findingToKeep(path string, file *scenarios.SeedFile, res *scenario
 	}
 	v, ok := violationOf(res, file.Expect)
 	if ok && !names.Has(v, file.Expect.Identity) {
-		wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: the run does not show %q any more; this is about %q", path, file.Expect.Identity, v.Identity()))
+		writeWrapped(a.err, a.name+": ", "  ", fmt.Sprintf("%s: the run does not show %q any more; this is about %q", path, file.Expect.Identity, v.Identity()))
 	} else if ok {
 		return v.Identity()
 	}

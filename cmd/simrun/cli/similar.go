@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/check/names"
+	"raftsim/internal/run/recordfile"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
@@ -68,7 +69,7 @@ func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Rep
 		return nil
 	}
 	if file.Expect.Verdict != scenarios.Violation || !shrink.Reseeds(a.cat, file.Case.Scenario) {
-		wrap(a.err, a.name+": ", "  ", path+": not measured: --measure is for files that record a violation of real servers or Go tests.")
+		writeWrapped(a.err, a.name+": ", "  ", path+": not measured: --measure is for files that record a violation of real servers or Go tests.")
 		return nil
 	}
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
@@ -78,7 +79,7 @@ func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Rep
 	found, _ := violationOf(r.Result, file.Expect)
 	lacksTests := a.cat.Traits(file.Case.Scenario).RunsTests && file.Expect.Tests == ""
 	if lacksTests && r.Outcome != campaign.Reproduced {
-		wrap(a.err, a.name+": ", "  ", path+": not measured: this older file needs a build on which its own run has the finding.")
+		writeWrapped(a.err, a.name+": ", "  ", path+": not measured: this older file needs a build on which its own run has the finding.")
 		return nil
 	}
 	ctx, release := untilInterrupted()
@@ -94,10 +95,10 @@ func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Rep
 	case err != nil:
 		return err
 	case share.Failed == 0 && r.Outcome != campaign.Reproduced:
-		wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: %v similar runs fail, so the file is unchanged. --measure needs a build that has the bug.", path, share))
+		writeWrapped(a.err, a.name+": ", "  ", fmt.Sprintf("%s: %v similar runs fail, so the file is unchanged. --measure needs a build that has the bug.", path, share))
 		return nil
 	}
-	text, err := os.ReadFile(path)
+	text, err := recordfile.ReadSeedFile(path)
 	if text = share.Into(text); lacksTests {
 		text = scenarios.WithTests(text, found.Tests)
 	}
@@ -106,7 +107,7 @@ func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Rep
 	}
 	if err == nil {
 		file.Expect.Similar = share
-		wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: %v similar runs fail. The file now records that.", path, share))
+		writeWrapped(a.err, a.name+": ", "  ", fmt.Sprintf("%s: %v similar runs fail. The file now records that.", path, share))
 	}
 	return err
 }

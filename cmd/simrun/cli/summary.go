@@ -59,10 +59,10 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		writeCampaign(w, s)
 		a.writeCounters(w, nonzero(s.Counters()))
 		for _, call := range evidenceOf(s).Unstruck() {
-			wrap(w, "", "  ", "no crash was aimed at "+sim.Printable(call))
+			writeWrapped(w, "", "  ", "no crash was aimed at "+sim.Printable(call))
 		}
 		for _, limit := range evidenceOf(s).Limits() {
-			wrap(w, "", "  ", "never checked: "+limit)
+			writeWrapped(w, "", "  ", "never checked: "+limit)
 		}
 	}
 	fmt.Fprint(w, sum)
@@ -111,7 +111,7 @@ func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary 
 
 func (a *app) verdictLines(verdict string) string {
 	var text strings.Builder
-	wrap(&text, "", "  ", a.paint(verdictColour(a.code), verdict))
+	writeWrapped(&text, "", "  ", a.paint(verdictColour(a.code), verdict))
 	return text.String()
 }
 
@@ -273,7 +273,7 @@ func writeCampaign(w io.Writer, s *campaign.Summary) {
 	if s.Shard != (campaign.Shard{}) {
 		seeds += ", shard " + s.Shard.String()
 	}
-	wrap(w, "campaign ", "  ", list(s.Scenarios)+", "+seeds)
+	writeWrapped(w, "campaign ", "  ", list(s.Scenarios)+", "+seeds)
 	fmt.Fprintf(w, "  runs %d: pass %d, violation %d, inconclusive %d\n", s.Runs, s.Verdicts[scenarios.Pass],
 		s.Verdicts[scenarios.Violation], s.Verdicts[scenarios.Inconclusive])
 	if len(s.Scenarios) > 1 {
@@ -281,7 +281,7 @@ func writeCampaign(w io.Writer, s *campaign.Summary) {
 		for i := range s.Totals {
 			shares[i] = fmt.Sprintf("%s %d", s.Scenarios[i], s.Totals[i].Runs)
 		}
-		wrap(w, "  ", "    ", "by scenario: "+strings.Join(shares, ", "))
+		writeWrapped(w, "  ", "    ", "by scenario: "+strings.Join(shares, ", "))
 	}
 	writePurposes(w, s.ByPurpose)
 	fmt.Fprintf(w, "  digest %s\n", scenarios.FormatDigest(s.Digest))

@@ -67,7 +67,7 @@ func testedInRecord(s *record.Summary) string {
 
 func writeTested(w io.Writer, indent, tested string) {
 	if tested != "" {
-		wrap(w, indent+"tested: ", indent+"  ", tested)
+		writeWrapped(w, indent+"tested: ", indent+"  ", tested)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/report/summary"
+	"raftsim/internal/report/wrap"
 	"raftsim/internal/tools/campaign"
 )
 
@@ -23,26 +24,15 @@ func (a *app) addVolume(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&a.quiet, "quiet", "q", false, "print findings and errors only")
 }
 
-// wrap writes text in lines of at most 80 columns. The first line begins with first, the others
+// writeWrapped writes text in lines of at most 80 columns. The first line begins with first, the others
 // with rest.
-func wrap(w io.Writer, first, rest, text string) { wrapWords(w, first, rest, strings.Fields(text)) }
+func writeWrapped(w io.Writer, first, rest, text string) {
+	wrapWords(w, first, rest, strings.Fields(text))
+}
 
-// wrapWords is wrap for text whose words may hold spaces.
+// wrapWords is writeWrapped for text whose words may hold spaces.
 func wrapWords(w io.Writer, first, rest string, words []string) {
-	line, column := first, width(first)
-	for i, word := range words {
-		wide := width(word)
-		switch {
-		case i == 0:
-		case column+1+wide > columns:
-			fmt.Fprintln(w, line)
-			line, column = rest, width(rest)
-		default:
-			line, column = line+" ", column+1
-		}
-		line, column = line+word, column+wide
-	}
-	fmt.Fprintln(w, strings.TrimRight(line, " "))
+	fmt.Fprintln(w, strings.Join(wrap.Lines(first, rest, words, columns), "\n"))
 }
 
 // row is a name and its explanation.
@@ -53,20 +43,20 @@ type row struct{ name, doc string }
 func writeTable(w io.Writer, indent string, most int, rows []row) {
 	column := 0
 	for _, r := range rows {
-		if n := width(r.name); n <= most {
+		if n := wrap.Width(r.name); n <= most {
 			column = max(column, n)
 		}
 	}
 	rest := indent + strings.Repeat(" ", column+2)
 	for _, r := range rows {
 		first := indent + r.name
-		if gap := width(rest) - width(first); gap < 2 {
+		if gap := wrap.Width(rest) - wrap.Width(first); gap < 2 {
 			fmt.Fprintln(w, first)
 			first = rest
 		} else {
 			first += strings.Repeat(" ", gap)
 		}
-		wrap(w, first, rest, r.doc)
+		writeWrapped(w, first, rest, r.doc)
 	}
 }
 

@@ -172,7 +172,7 @@ func (a *app) namedCase(cmd *cobra.Command, name, drawn string, set []string) (*
 		if err != nil {
 			return nil, nil, err
 		}
-		text, err := os.ReadFile(name)
+		text, err := recordfile.ReadSeedFile(name)
 		return file.Case, text, err
 	}
 	seed, err := a.oneSeed(cmd, drawn)

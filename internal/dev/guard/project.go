@@ -19,6 +19,7 @@ func Project() (patterns []string, rules Rules) {
 			"checker":                       {porcupine, "context"}, // for users' models: a context that never ends
 			"raft/client":                   {"crypto/rand"},        // for a start without Config.FirstNumber; the simulator always sets that
 			"internal/cores/world":          {porcupine},
+			"internal/run/savedtext":        {"golang.org/x/text/encoding/unicode", "golang.org/x/text/transform"},
 			"scenarios/workload":            {porcupine},
 			"internal/crash/panicstack":     {"runtime/debug"}, // the stack of a caught panic, for people only
 			"internal/run/fieldtags":        {"reflect"},       // of types, whose fields have an order
@@ -89,6 +90,7 @@ var layers = []struct {
 	users  []string
 }{
 	{folder: "internal/dev"},
+	{folder: "internal/cores", users: []string{"scenarios", "internal/paxos/cluster", "internal/tools/..."}},
 	{folder: "internal/command", users: []string{"cmd/..."}},
 	{folder: "internal/gotest", users: []string{"internal/command"}},
 	{folder: "internal/servers", users: []string{"internal/command", "internal/dev/...", "scenarios/servers"}},
@@ -109,8 +111,8 @@ var table = []room{
 	{name: "raft/quorum raft/vfs raft/statemachine raft/statemachine/lock raft/client", floor: 0, deterministic: true},
 	{name: "checker", floor: 0, deterministic: true, imports: []string{"internal/crash/fingerprint", "internal/run/kind", "internal/check/wronganswer"}},
 	{name: "internal/check/wronganswer internal/check/evidence internal/check/watches internal/check/positions internal/check/txn", floor: 0, deterministic: true},
-	{name: "internal/run/corename", floor: 0},
-	{name: "internal/run/fieldtags internal/run/kind internal/run/seedflags", floor: 0, deterministic: true},
+	{name: "internal/run/corename internal/check/fisher internal/report/wrap", floor: 0},
+	{name: "internal/run/fieldtags internal/run/kind internal/run/savedtext internal/run/seedflags", floor: 0, deterministic: true},
 	{name: "internal/crash/fingerprint internal/crash/panicstack", floor: 0, deterministic: true},
 
 	{name: "raft", floor: 1, deterministic: true, imports: []string{"raft/quorum"}},
@@ -142,26 +144,32 @@ var table = []room{
 	{name: "internal/report/sentences", floor: 4, deterministic: true, below: 4},
 	// Clients do not depend on the world, which hosts them.
 	{name: "scenarios/workload", floor: 4, deterministic: true, below: 4},
+	// All systems report through these two.
+	{name: "internal/run/counters", floor: 4, deterministic: true, imports: []string{"network", "faults", "internal/run/disk", "raft/client", "scenarios/workload"}},
+	{name: "internal/run/contract", floor: 4, deterministic: true, imports: []string{
+		"sim", "network", "faults", "checker", "raft/client", "scenarios/record", "scenarios/workload", "internal/check/evidence", "internal/crash/fingerprint",
+		"internal/run/behaviour", "internal/run/counters", "internal/run/disk", "internal/run/stage",
+	}},
 	// Watchers see hosts through an interface. The world reports events to them.
-	{name: "internal/cores/watch", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/ledger"}},
-	{name: "internal/cores/world", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/ledger", "internal/cores/watch"}},
+	{name: "internal/cores/watch", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/ledger", "internal/run/contract", "internal/run/counters"}},
+	{name: "internal/cores/world", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/ledger", "internal/cores/watch", "internal/run/contract", "internal/run/counters"}},
 
 	// These are two more protocols. Of Raft they use only the clients, the map and the file system.
 	{name: "internal/paxos", floor: 1, deterministic: true, imports: []string{"raft/statemachine"}},
 	{name: "internal/paxos/epaxos", floor: 2, deterministic: true, imports: []string{"internal/paxos"}},
 	{name: "internal/paxos/sdpaxos", floor: 2, deterministic: true, imports: []string{"internal/paxos", "raft/statemachine"}},
 	{name: "internal/paxos/server", floor: 2, deterministic: true, imports: []string{"internal/paxos", "raft/client", "raft/vfs"}},
-	{name: "internal/paxos/cluster", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/watch", "internal/cores/world", "internal/report/sentences"}},
+	{name: "internal/paxos/cluster", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/watch", "internal/cores/world", "internal/report/sentences", "internal/run/contract", "internal/run/counters"}},
 
 	{name: "scenarios", floor: 5, deterministic: true, below: 5},
 
-	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker", "internal/check/txn"}},
+	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker", "internal/check/txn", "internal/run/savedtext"}},
 	{name: "internal/tools/campaign", floor: 6, below: 6, imports: []string{"internal/tools/shrink", "internal/run/further", "internal/run/recordfile", "internal/store/plaindata"}},
 	{name: "internal/report/nightreport", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/shrink"}},
 	{name: "internal/command/subject", floor: 6, imports: []string{"sim", "internal/bundle", "internal/check/evidence", "internal/report/status", "internal/report/summary", "internal/run/further", "internal/run/redact", "scenarios", "internal/tools/campaign", "scenarios/record"}},
 	{name: "internal/run/recordfile internal/tools/measure internal/tools/shrink internal/tools/likelihood internal/tools/mutants/results", floor: 6, below: 6},
 	{name: "internal/command/cifiles", floor: 6, imports: []string{"internal/command/subject", "internal/tools/campaign"}},
-	{name: "internal/store", floor: 6, imports: []string{"internal/run/behaviour", "internal/check/evidence", "internal/check/names", "internal/crash/fingerprint"}},
+	{name: "internal/store", floor: 6, imports: []string{"internal/run/behaviour", "internal/check/evidence", "internal/check/fisher", "internal/check/names", "internal/crash/fingerprint"}},
 	{name: "internal/store/plaindata", floor: 6},
 	{name: "internal/store/night", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/explain", "internal/tools/shrink"}},
 	{name: "internal/tools/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/campaign"}},
@@ -170,7 +178,7 @@ var table = []room{
 	{name: "internal/run/realfile internal/run/redact internal/run/tether", floor: 5},
 	{name: "internal/run/origin", floor: 5, imports: []string{"internal/engine/program", "sim", "scenarios"}},
 	{name: "internal/run/carryover", floor: 5, below: 2, imports: []string{"scenarios"}},
-	{name: "internal/report/summary", floor: 5, imports: []string{"sim", "checker", "internal/check/evidence", "internal/check/names", "internal/run/stage"}},
+	{name: "internal/report/summary", floor: 5, imports: []string{"sim", "checker", "internal/check/evidence", "internal/check/names", "internal/report/wrap", "internal/run/stage"}},
 	{name: "internal/tools/bisect", floor: 6, below: 6, imports: []string{"internal/tools/shrink"}},
 	{name: "scenarios/casegen internal/tools/mutants", floor: 6, below: 6, imports: []string{"internal/tools/campaign"}},
 	{name: "internal/tools/mutants/planted", floor: 6}, // linked into mutated programs, below everything else
@@ -194,20 +202,21 @@ var table = []room{
 
 	{name: "internal/crash/dump", floor: 6, imports: []string{"internal/crash/panicstack"}},
 	{name: "internal/crash/logs", floor: 6, imports: []string{"internal/crash/dump"}},
-	{name: "internal/bundle", floor: 6, imports: []string{"internal/run/origin", "internal/engine/program", "sim"}},
+	{name: "internal/bundle", floor: 6, imports: []string{"internal/run/origin", "internal/run/realfile", "internal/engine/program", "sim"}},
 
 	// The engine runs programs on the simulated Linux, which also serves WebAssembly programs. Package native never builds one.
 	{name: "internal/engine/linux internal/engine/linux/system", floor: 5, deterministic: true},
 	{name: "internal/engine/linux/files", floor: 5, deterministic: true, imports: []string{"internal/engine/linux", "raft/vfs", "internal/run/disk"}},
 	{name: "internal/engine/linux/sockets", floor: 5, deterministic: true, below: 4, imports: []string{"internal/engine/linux", "internal/report/sentences"}},
-	{name: "internal/engine/program internal/engine/cache internal/engine/coverage internal/engine/abi", floor: 5},
+	{name: "internal/engine/program internal/engine/coverage internal/engine/abi", floor: 5},
+	{name: "internal/engine/cache", floor: 5, imports: []string{"internal/run/realfile"}},
 	{name: "internal/engine/toolchain", floor: 5, imports: []string{"internal/engine/cache"}},
 	{name: "internal/engine/symbols internal/engine/overlay", floor: 5, imports: []string{"internal/engine/abi"}},
 	{name: "internal/engine/cpuid", floor: 5, imports: []string{"internal/engine/overlay"}},
 	{name: "internal/engine/image", floor: 5, imports: []string{"internal/engine/linux", "internal/engine/linux/system"}},
 	{name: "internal/engine/build", floor: 5, imports: []string{
 		"internal/engine/cache", "internal/engine/overlay", "internal/engine/program", "internal/engine/toolchain",
-		"internal/engine/cpuid", "internal/engine/image", "internal/engine/linux", "internal/run/redact", "internal/run/tether",
+		"internal/engine/cpuid", "internal/engine/image", "internal/engine/linux", "internal/run/realfile", "internal/run/redact", "internal/run/tether",
 	}},
 	{name: "internal/engine/native", floor: 5, below: 4, imports: []string{
 		"internal/engine/cpuid", "internal/engine/coverage", "internal/engine/linux/...", "internal/engine/abi", "internal/engine/overlay",

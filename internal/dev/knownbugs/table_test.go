@@ -155,7 +155,7 @@ func TestWrongRows(t *testing.T) {
 		wide = append(wide, c, 0)
 	}
 	write("examples/log/bugs.toml", string(wide))
-	command(t, 2, "table", "bugs.toml: the file is saved as UTF-16 LE: save it as UTF-8")
+	command(t, 0, "table")
 	write("examples/log/bugs.toml", missedBug)
 	command(t, 2, "check M", "only a bug with a case")
 	command(t, 2, "measure --store store M", "only for a bug that has a sign")

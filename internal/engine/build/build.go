@@ -25,6 +25,7 @@ import (
 	"raftsim/internal/engine/overlay"
 	"raftsim/internal/engine/program"
 	"raftsim/internal/engine/toolchain"
+	"raftsim/internal/run/realfile"
 	"raftsim/internal/run/redact"
 	"raftsim/internal/run/tether"
 )
@@ -314,11 +315,7 @@ func writeOnce(name string, content []byte) error {
 	if _, err := os.Stat(name); err == nil {
 		return nil
 	}
-	draft := name + rand.Text()
-	if err := os.WriteFile(draft, content, 0o644); err != nil {
-		return err
-	}
-	return os.Rename(draft, name)
+	return realfile.Replace(name, content)
 }
 
 // link builds the program. The go command finds the last binary of the same code at its output, and leaves

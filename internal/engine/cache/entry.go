@@ -2,7 +2,6 @@ package cache
 
 import (
 	"bytes"
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/gob"
 	"fmt"
@@ -12,6 +11,8 @@ import (
 	"sync"
 
 	"github.com/cespare/xxhash/v2"
+
+	"raftsim/internal/run/realfile"
 )
 
 // Entry is a value in the user's cache. It only saves time, so it has no errors. The zero value keeps nothing.
@@ -68,9 +69,6 @@ func (e Entry[T]) Save(value *T) {
 	if e.file == "" || gob.NewEncoder(&data).Encode(value) != nil {
 		return
 	}
-	sum, draft := sha256.Sum256(data.Bytes()), e.file+rand.Text()
-	defer os.Remove(draft)
-	if os.WriteFile(draft, append(data.Bytes(), sum[:]...), 0o644) == nil {
-		_ = os.Rename(draft, e.file)
-	}
+	sum := sha256.Sum256(data.Bytes())
+	_ = realfile.Replace(e.file, append(data.Bytes(), sum[:]...)) // without it, the next command only takes longer
 }

@@ -12,6 +12,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/report/wrap"
 )
 
 // Summary has the result of many runs. Its texts must be printable.
@@ -170,14 +171,7 @@ func (p *page) paragraph(title string, items ...string) {
 	if len(pieces) == 0 {
 		return
 	}
-	line := title + pieces[0]
-	for _, piece := range pieces[1:] {
-		if utf8.RuneCountInString(line+" "+piece) > Width {
-			p.line(line)
-			line = indent + piece
-		} else {
-			line += " " + piece
-		}
+	for _, line := range wrap.Lines(title, indent, pieces, Width) {
+		p.line(line)
 	}
-	p.line(line)
 }

@@ -272,7 +272,3 @@ func (d *Disk) Fold(digest *sim.Digest) {
 func (d *Disk) DurableBytes(name string) ([]byte, bool) {
 	return d.durable.bytes(name, (*node).durableBytes)
 }
-
-// ViewBytes returns the bytes that a process reads in a file, without damage. It returns false if
-// the file does not exist. The bytes belong to the disk, as those of DurableBytes do.
-func (d *Disk) ViewBytes(name string) ([]byte, bool) { return d.view.bytes(name, (*node).viewBytes) }

@@ -2,7 +2,6 @@ package disk
 
 import (
 	"fmt"
-	"math"
 	"time"
 
 	"raftsim/sim"
@@ -49,20 +48,6 @@ func DrawTorn(w *sim.Words) sim.Value {
 		return WithStale(v, uint32(pattern)&0xffff)
 	}
 	return v
-}
-
-// DrawTornPrefix draws a value of Torn for a file system that does not reorder writes. Everything
-// survives in a quarter of the draws, a prefix of whole sectors in a quarter, and a prefix that may
-// end within a sector in half. A draw takes two words.
-func DrawTornPrefix(w *sim.Words) sim.Value {
-	family, n := w.Below(4), w.Between(1, 999)
-	switch family {
-	case 0:
-		return KeepAll()
-	case 1:
-		return KeepSectors(n)
-	}
-	return KeepBytes(n)
 }
 
 // DrawNames draws a value of Names. In 8 draws, on average, all changes survive in 2, a prefix in
@@ -138,17 +123,6 @@ func DrawRot(w *sim.Words) sim.Value {
 		bits = 1 << one
 	}
 	return RotAt(at, max(bits, 1))
-}
-
-// DrawFreeze returns a function that draws the change before which Freeze stops a process, from 1
-// to most. Each power of two in this range is equally likely, so early changes are likelier. A draw
-// takes two words.
-func DrawFreeze(most int64) func(*sim.Words) sim.Value {
-	if most < 1 || most > math.MaxInt64/2 {
-		panic(fmt.Sprintf("disk: freezes within %d changes", most))
-	}
-	draw := drawLength("freezes", 1, time.Duration(most))
-	return func(w *sim.Words) sim.Value { return sim.Value{N: draw(w)} }
 }
 
 // drawLength returns a draw from least to most, each power of two equally likely, of two words.

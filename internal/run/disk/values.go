@@ -3,7 +3,6 @@ package disk
 import (
 	"fmt"
 	"math"
-	"time"
 
 	"raftsim/sim"
 )
@@ -144,15 +143,6 @@ func MisdirectedTo(from, to int64) sim.Value {
 func RotAt(thousandths int64, bits uint64) sim.Value {
 	checkThousandths(thousandths)
 	return sim.Value{N: thousandths, At: int64(max(bits, 1))}
-}
-
-// SpaceFor returns the value of NoSpace with which the disk is full after this many more bytes, for
-// this time from now on.
-func SpaceFor(bytes int64, length time.Duration) sim.Value {
-	if bytes < 0 || length <= 0 {
-		panic(fmt.Sprintf("disk: space for %d bytes for %v", bytes, length))
-	}
-	return sim.Value{N: bytes, For: int64(length)}
 }
 
 // LandedValue returns the value of Landed with which this many of count syncs under way land.

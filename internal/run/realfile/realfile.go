@@ -2,7 +2,8 @@
 package realfile
 
 import (
-	"errors"
+	"cmp"
+	"crypto/rand"
 	"io"
 	"os"
 	"path/filepath"
@@ -18,18 +19,26 @@ func ReadUpTo(path string, bytes int64) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(f, bytes))
 }
 
-// Replace writes a file under a temporary name first, so that it is never there in part.
-func Replace(path string, content []byte) error {
-	f, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*")
+// Publish lets write fill a temporary file beside path, and then lets name give it that path. So the file is never there in part.
+func Publish(path string, write func(io.Writer) error, name func(draft, path string) error) error {
+	draft, err := os.OpenFile(filepath.Join(filepath.Dir(path), ".simrun-"+rand.Text()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(content)
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
+	defer os.Remove(draft.Name())
+	if err := cmp.Or(write(draft), draft.Sync(), draft.Close()); err != nil {
+		return err
 	}
-	if err != nil {
-		os.Remove(f.Name())
-	}
-	return err
+	return name(draft.Name(), path)
 }
+
+// Content returns a function for Publish that writes these bytes.
+func Content(content []byte) func(io.Writer) error {
+	return func(w io.Writer) error {
+		_, err := w.Write(content)
+		return err
+	}
+}
+
+// Replace publishes a content by a rename.
+func Replace(path string, content []byte) error { return Publish(path, Content(content), os.Rename) }

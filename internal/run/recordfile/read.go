@@ -17,6 +17,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/savedtext"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
@@ -43,9 +44,10 @@ func Is(path string) bool {
 	}
 	defer f.Close()
 	head := make([]byte, 64<<10)
-	n, _ := io.ReadFull(f, head)
+	text := savedtext.NewReader(f)
+	n, _ := io.ReadFull(text, head)
 	if isObject(head[:n]) && bytes.IndexByte(head[:n], '\n') < 0 {
-		rest, _ := bufio.NewReader(io.LimitReader(f, maxBytes)).ReadBytes('\n')
+		rest, _ := bufio.NewReader(io.LimitReader(text, maxBytes)).ReadBytes('\n')
 		return named || Begins(append(head[:n], rest...))
 	}
 	return Begins(head[:n]) || named && !isSeedFile(head[:n])
@@ -60,9 +62,9 @@ func isSeedFile(data []byte) bool {
 	return false
 }
 
-// Begins reports whether data begins as a record.
+// Begins reports whether a decoded file begins as a record.
 func Begins(data []byte) bool {
-	head := bytes.ReplaceAll(data[:min(len(data), 128)], []byte{0}, nil) // also in UTF-16, which Read names
+	head := bytes.ReplaceAll(data[:min(len(data), 128)], []byte{0}, nil) // also in UTF-16 without its mark, which Read refuses
 	if isObject(data) && !bytes.Contains(head, []byte(marker)) {         // a tool may have sorted the fields
 		head, _, _ = bytes.Cut(data, []byte("\n"))
 	}
@@ -70,7 +72,7 @@ func Begins(data []byte) bool {
 }
 
 func isObject(data []byte) bool {
-	return bytes.HasPrefix(bytes.TrimLeft(data, "\ufeff \t"), []byte("{"))
+	return bytes.HasPrefix(bytes.TrimLeft(data, " \t"), []byte("{"))
 }
 
 // Read reads a record. Its errors are a *scenarios.FileError: one line that names the file.

@@ -93,7 +93,7 @@ func TestBadFilesGetOneLine(t *testing.T) {
 		{"", "empty"},
 		{`{"index":0,"type":"invoke"}`, "x:1: not a record of a run: export --record"},
 		{"\x1f\x8b\x08", "gzip"},
-		{"\xff\xfe{\x00", "UTF-16"},
+		{"{\x00", "save the file as UTF-8"},
 		{text + text, "x:4: the record has more than the 2 events"},
 		{with(marker+":1", marker+":2"), "has version 2"},
 		{with(`"steps":2`, `"steps":99999999999`), "at most"},

@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"raftsim/internal/run/realfile"
+	"raftsim/internal/run/savedtext"
 	"raftsim/scenarios"
 )
 
@@ -18,9 +19,10 @@ func ReadSeedFile(path string) ([]byte, error) {
 	data, err := realfile.ReadUpTo(path, maxSeedBytes+1)
 	info, _ := os.Stat(path)
 	reason, _ := errors.AsType[*fs.PathError](err)
+	text := []byte(savedtext.Decode(data))
 	var problem string
 	switch {
-	case Begins(data):
+	case Begins(text):
 		problem = "it is a record, which only explain, view and export read: name the seed file of the run"
 	case info != nil && info.IsDir():
 		problem = "it is a folder: name a seed file"
@@ -29,7 +31,7 @@ func ReadSeedFile(path string) ([]byte, error) {
 	case len(data) > maxSeedBytes:
 		problem = fmt.Sprintf("not a seed file: it has more than %d bytes", maxSeedBytes)
 	default:
-		return data, err
+		return text, err
 	}
 	return nil, &scenarios.FileError{File: path, Problem: problem}
 }

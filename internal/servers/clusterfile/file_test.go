@@ -84,6 +84,7 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 	want := mustParse(t, text)
 	for name, saved := range map[string]string{
 		"byte-order mark and CRLF": "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"),
+		"UTF-16":                   string(wide),
 		"capitals and blanks":      strings.NewReplacer("[[server]]", "  [[Server]] ", "count", "Count", `"ext4"`, `"Ext4 "`, `"kill"`, `"Kill"`).Replace(text),
 		"a single table":           strings.Replace(text[:strings.LastIndex(text, "[[client]]")], "[[client]]\npackage = \"./client\"\ncount = 2", "[client]\npackage = \"./client\"\ncount = 3", 1) + text[strings.Index(text, "[settings]"):],
 	} {
@@ -91,9 +92,6 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 		if len(got.Servers) != 3 || len(got.Clients) != 3 || got.Disk != want.Disk || !slices.Equal(got.Survives, want.Survives) {
 			t.Errorf("%s: %+v", name, got)
 		}
-	}
-	if _, err := Parse("cluster.toml", wide, testFaults); err != nil && !strings.Contains(err.Error(), "UTF-16") {
-		t.Errorf("UTF-16: %v", err)
 	}
 }
 

@@ -176,7 +176,7 @@ func TestKnownFile(t *testing.T) {
 		"rule='ES'":          `k.toml:1: unknown key "rule": an entry begins with [[known]]`,
 		"[[known]]\nrule=ES": `k.toml:2: expected value but found "ES" instead: write lines like rule = "LIVE/no-leader" or expires = 2027-03-31`,
 		"[known]\nrule='ES'": "k.toml",
-		"\xff\xfe[\x00[\x00": "k.toml: the file is saved as UTF-16",
+		"[\x00[\x00":         "k.toml:1: a zero byte is not text: save the file as UTF-8",
 	} {
 		err := new(Known).Parse(cat, "k.toml", []byte(text))
 		if (err == nil) != (want == "") || err != nil && !strings.HasPrefix(err.Error(), want) {

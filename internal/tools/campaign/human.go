@@ -13,13 +13,7 @@ import (
 	"raftsim/sim"
 )
 
-// Human returns the part of a seed file for people: the result of the run, a description of the
-// case, and the commands to continue with. file is the future path of the file, and h has the
-// programs for the commands. res must have been recorded.
-func Human(v *sim.Vocabulary, c *scenarios.Case, res *scenarios.Result, file string, h Hints) string {
-	return human(scenarios.Traits{}, v, c, res, file, h)
-}
-
+// human returns the part of a seed file that is for people.
 func human(traits scenarios.Traits, v *sim.Vocabulary, c *scenarios.Case, res *scenarios.Result, file string, h Hints) string {
 	var b strings.Builder
 	b.WriteString(scenarios.SeedFileTitle + "\n\n")

@@ -304,13 +304,6 @@ func writeBeside(cat *scenarios.Catalogue, found []*shrink.Result, file string, 
 	return small, res, err
 }
 
-// Nearby is shrink.Nearby for code that may hang or panic. It returns nil if it has found no case within
-// the time of hang (0: no limit).
-func Nearby(ctx context.Context, c shrink.Config, hang time.Duration) *shrink.Result {
-	found, _ := SearchNearby(ctx, c, hang)
-	return found
-}
-
 // SearchNearby is Nearby, with the error of a search that has failed. Finding no case is not an error.
 func SearchNearby(ctx context.Context, c shrink.Config, hang time.Duration) (*shrink.Result, error) {
 	ctx, cancel := withLimit(ctx, hang)

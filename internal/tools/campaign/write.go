@@ -2,7 +2,6 @@ package campaign
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,6 +9,8 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"raftsim/internal/run/realfile"
+	"raftsim/internal/run/savedtext"
 	"raftsim/scenarios"
 )
 
@@ -38,27 +39,14 @@ func writeFile(path string, data []byte, force bool) error {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
 	}
-	temp, err := os.CreateTemp(filepath.Dir(path), ".simrun-*")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(temp.Name())
-	_, err = temp.Write(data)
-	if err == nil {
-		err = temp.Sync()
-	}
-	err = cmp.Or(err, temp.Close())
-	if err == nil {
-		err = os.Chmod(temp.Name(), 0o644)
-	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
-	}
 	if force {
-		return os.Rename(temp.Name(), path)
+		return realfile.Replace(path, data)
 	}
-	// A link never replaces an existing file, unlike a rename.
-	err = os.Link(temp.Name(), path)
+	return realfile.Publish(path, realfile.Content(data), func(draft, path string) error { return addUnlessDiffers(draft, path, data) })
+}
+
+func addUnlessDiffers(draft, path string, data []byte) error {
+	err := os.Link(draft, path) // never replaces an existing file, unlike a rename
 	if err == nil {
 		return nil
 	}
@@ -70,7 +58,7 @@ func writeFile(path string, data []byte, force bool) error {
 		return fmt.Errorf("%s: %w", path, ErrDiffers)
 	}
 	// The file does not exist, and the file system does not support links.
-	return os.Rename(temp.Name(), path)
+	return os.Rename(draft, path)
 }
 
 // WriteNew writes a seed file to dir, which it creates if necessary. It uses the first of the names
@@ -104,8 +92,8 @@ func WriteNew(dir, stem string, data func(path string) ([]byte, error)) (path st
 // at the ends of lines and of the file, and the notes about other runs.
 func machinePart(data []byte) []byte {
 	var all, part []byte
-	data = scenarios.LogNotes{}.Into(data)
-	for line := range bytes.Lines(bytes.TrimPrefix(data, []byte("\xef\xbb\xbf"))) {
+	data = scenarios.LogNotes{}.Into([]byte(savedtext.Decode(data)))
+	for line := range bytes.Lines(data) {
 		line = bytes.TrimRight(line, " \t\r\n")
 		all = append(append(all, line...), '\n')
 		if len(part) > 0 || bytes.HasPrefix(line, []byte("-- ")) && bytes.HasSuffix(line, []byte(" --")) {

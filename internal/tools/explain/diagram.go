@@ -48,7 +48,7 @@ func legend(w io.Writer, rows []row, logs bool) {
 	} else if skipped > 1 {
 		text += fmt.Sprintf(" %d less relevant events are left out: --all shows them.", skipped)
 	}
-	wrap(w, "  ", "  ", text)
+	writeWrapped(w, "  ", "  ", text)
 }
 
 // maxLines is about how many lines an event has. An answer of a user's state machine can be long.
@@ -119,7 +119,7 @@ func diagram(w io.Writer, rows []row, whole bool) {
 		if !whole && !r.Breaks {
 			text = clipped(text, maxLines*(Width-len("  0.123456     ")-len(empty)))
 		}
-		wrap(w, fmt.Sprintf("%10s %s ", seconds(r.At), drawn), fmt.Sprintf("%10s %s   ", "", empty), text)
+		writeWrapped(w, fmt.Sprintf("%10s %s ", seconds(r.At), drawn), fmt.Sprintf("%10s %s   ", "", empty), text)
 	}
 }
 
@@ -138,7 +138,7 @@ func timeline(w io.Writer, rows []row, whole bool) {
 		if !whole && !isOurs {
 			r.Text = clipped(r.Text, maxLogLine)
 		}
-		wrap(w, fmt.Sprintf("%10s %-2s ", seconds(r.At), procs), strings.Repeat(" ", 16), r.words(r.Procs))
+		writeWrapped(w, fmt.Sprintf("%10s %-2s ", seconds(r.At), procs), strings.Repeat(" ", 16), r.words(r.Procs))
 	}
 }
 

@@ -240,7 +240,7 @@ func TestWrap(t *testing.T) {
 		clipped(strings.Repeat("é", 4), 5) + "!": "1 éé ...!\n",
 	} {
 		var b strings.Builder
-		if wrap(&b, "1 ", "    ", text); b.String() != want {
+		if writeWrapped(&b, "1 ", "    ", text); b.String() != want {
 			t.Errorf("%q:\n%swant\n%s", text, b.String(), want)
 		}
 	}

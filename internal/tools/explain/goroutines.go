@@ -104,7 +104,7 @@ func (e *Explanation) writeGoroutines(p *page) {
 		left := 0
 		for i, g := range e.goroutines {
 			if p.All || i < mostWithCalls || g.isStuckOrSpins() {
-				wrap(w, "  ", "    ", g.String())
+				writeWrapped(w, "  ", "    ", g.String())
 				continue
 			}
 			left++
@@ -113,7 +113,7 @@ func (e *Explanation) writeGoroutines(p *page) {
 			}
 		}
 		if len(places) > 0 {
-			wrap(w, "  ", "    ", "Some others of the servers wait at "+strings.Join(places, ", ")+".")
+			writeWrapped(w, "  ", "    ", "Some others of the servers wait at "+strings.Join(places, ", ")+".")
 		}
 		if left > 0 {
 			fmt.Fprintf(w, "  ... %d more: --all shows them\n", left)

@@ -120,7 +120,7 @@ func (r *Rare) write(p *page) {
 	default:
 		p.block(func(w io.Writer) {
 			for _, l := range r.Lines {
-				wrap(w, fmt.Sprintf("  %s %s  ", seconds(l.At), sentences.List(l.Procs)), "      ", p.short(l.Text, maxLines*Width)+l.counts())
+				writeWrapped(w, fmt.Sprintf("  %s %s  ", seconds(l.At), sentences.List(l.Procs)), "      ", p.short(l.Text, maxLines*Width)+l.counts())
 			}
 		})
 	}

@@ -210,7 +210,7 @@ func (e *Explanation) writeTests(p *page) {
 		p.head("What happened at channels, which need not be the cause")
 		p.block(func(w io.Writer) {
 			for _, text := range e.channels {
-				wrap(w, "  - ", "    ", text)
+				writeWrapped(w, "  - ", "    ", text)
 			}
 		})
 	}
@@ -226,7 +226,7 @@ func (e *Explanation) writeTests(p *page) {
 			if l.Log {
 				sign = ">"
 			}
-			wrap(w, fmt.Sprintf("%11s %s ", seconds(l.At), sign), "                ", p.short(l.Text, maxLines*Width))
+			writeWrapped(w, fmt.Sprintf("%11s %s ", seconds(l.At), sign), "                ", p.short(l.Text, maxLines*Width))
 		}
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/report/sentences"
+	"raftsim/internal/report/wrap"
 	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
@@ -56,7 +57,7 @@ func (p *page) paragraph(first, text string) {
 		fmt.Fprintln(p, strings.TrimPrefix(first, "  ")+campaign.Markdown(text))
 		return
 	}
-	wrap(p, first, strings.Repeat(" ", len(first)), text)
+	writeWrapped(p, first, strings.Repeat(" ", len(first)), text)
 }
 
 // withItems writes the first line of a text as a paragraph, and the others as a list.
@@ -97,7 +98,7 @@ func (p *page) list(head string, items []string) {
 				fmt.Fprintf(w, "  ... %d more: --all shows them\n", len(items)-i)
 				return
 			}
-			wrap(w, "  ", "    ", p.short(item, maxLines*(Width-4)))
+			writeWrapped(w, "  ", "    ", p.short(item, maxLines*(Width-4)))
 		}
 	})
 }
@@ -302,7 +303,7 @@ func (e *Explanation) writeOperations(p *page) {
 				text += " (sent to " + sentences.List(servers) + strings.Repeat(" too", btoi(o.Ended != sim.Never)) + ")"
 			}
 			text += redirectWords(o.Redirects) + p.short(request, most+len(what))
-			wrap(w, fmt.Sprintf("%10s %10s  ", seconds(o.Began), ended), strings.Repeat(" ", 25), text)
+			writeWrapped(w, fmt.Sprintf("%10s %10s  ", seconds(o.Began), ended), strings.Repeat(" ", 25), text)
 		}
 	})
 	for line := range strings.Lines(e.Why) {
@@ -365,26 +366,17 @@ func seconds(at sim.Time) string {
 	return fmt.Sprintf("%d.%06d", at/1e9, at/1000%1e6)
 }
 
-// wrap writes text in lines of at most Width columns. It breaks longer words.
-func wrap(w io.Writer, first, rest, text string) {
-	line, column, empty := first, utf8.RuneCountInString(first), true
-	words := strings.Fields(sim.Printable(text))
-	for len(words) > 0 {
-		word := []rune(words[0])
-		words = words[1:]
-		if room := Width - utf8.RuneCountInString(rest); len(word) > room {
-			words = append([]string{string(word[room:])}, words...)
-			word = word[:room]
+// writeWrapped writes text in lines of at most Width columns. It breaks longer words.
+func writeWrapped(w io.Writer, first, rest, text string) {
+	var words []string
+	for word := range strings.FieldsSeq(sim.Printable(text)) {
+		for piece := range slices.Chunk([]rune(word), max(Width-wrap.Width(rest), 1)) {
+			words = append(words, string(piece))
 		}
-		switch {
-		case empty && column+len(word) <= Width:
-		case column+1+len(word) > Width:
-			fmt.Fprintln(w, strings.TrimRight(line, " "))
-			line, column = rest, utf8.RuneCountInString(rest)
-		default:
-			line, column = line+" ", column+1
-		}
-		line, column, empty = line+string(word), column+len(word), false
 	}
-	fmt.Fprintln(w, strings.TrimRight(line, " "))
+	if len(words) > 0 && wrap.Width(first+words[0]) > Width {
+		fmt.Fprintln(w, strings.TrimRight(first, " "))
+		first = rest
+	}
+	fmt.Fprintln(w, strings.Join(wrap.Lines(first, rest, words, Width), "\n"))
 }

@@ -5,6 +5,8 @@ import (
 	"io"
 	"strings"
 	"unicode/utf8"
+
+	"raftsim/internal/report/wrap"
 )
 
 const (
@@ -68,16 +70,12 @@ func paragraphs(b *strings.Builder, indent string, lines []string) {
 }
 
 // wrapped breaks text into lines of at most this many columns. Longer words stay whole.
-func wrapped(text string, columns int) (lines []string) {
-	for _, word := range strings.Fields(text) {
-		last := len(lines) - 1
-		if last >= 0 && utf8.RuneCountInString(lines[last]+" "+word) <= columns {
-			lines[last] += " " + word
-		} else {
-			lines = append(lines, word)
-		}
+func wrapped(text string, columns int) []string {
+	words := strings.Fields(text)
+	if len(words) == 0 {
+		return nil
 	}
-	return lines
+	return wrap.Lines("", "", words, columns)
 }
 
 // grid has some columns of a table as text: rows of cells, and each cell has lines. The first row

@@ -73,7 +73,7 @@ func TestWrongSites(t *testing.T) {
 
 		"":                            ": the file has no table of 3 to 7 sites",
 		"A B C\nA 0 1 2\n":            ": the file has no table of 3 to 7 sites",
-		"\xff\xfe,\x00A\x00":          ": the file is saved as UTF-16 LE: save it as UTF-8",
+		",\x00A\x00":                  ":1: a zero byte is not text: save the file as UTF-8",
 		"PK\x03\x04\x14\x00":          ": the file is a workbook",
 		strings.Repeat("\n", 1<<20+1): ": the file has more than 1 MB",
 	} {

@@ -1,7 +1,6 @@
 package mutants
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -12,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/run/savedtext"
 	"raftsim/scenarios"
 )
 
@@ -65,10 +65,7 @@ func ParsePatch(file string, data []byte) (*Patch, error) {
 	fail := func(line int, problem string) (*Patch, error) {
 		return nil, &scenarios.FileError{File: file, Line: line, Problem: problem}
 	}
-	if bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff")) {
-		return fail(1, "the text is UTF-16: save it as UTF-8, like with git diff --output=FILE")
-	}
-	text := strings.ReplaceAll(strings.TrimPrefix(string(data), "\ufeff"), "\r\n", "\n")
+	text := savedtext.WithLF(data)
 	if strings.Contains(text, "\x1b[1mdiff ") {
 		text = colour.ReplaceAllString(text, "")
 	}

@@ -145,8 +145,8 @@ func TestPatchIsChecked(t *testing.T) {
 		t.Errorf("a bad header: got %v", err)
 	}
 	for text, want := range map[string]string{
-		" \r\n":                        "x.patch: the file is empty: git diff leaves out staged and committed changes, and git diff HEAD committed ones",
-		"\xff\xfed\x00i\x00f\x00f\x00": "x.patch:1: the text is UTF-16: save it as UTF-8, like with git diff --output=FILE",
+		" \r\n":               "x.patch: the file is empty: git diff leaves out staged and committed changes, and git diff HEAD committed ones",
+		"\xff\xfe \x00\n\x00": "x.patch: the file is empty: git diff leaves out staged and committed changes, and git diff HEAD committed ones",
 	} {
 		if _, err := ParsePatch("x.patch", []byte(text)); err == nil || err.Error() != want {
 			t.Errorf("%q: got %v\nwant %s", text, err, want)

@@ -13,6 +13,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/fisher"
 	"raftsim/internal/run/disk"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -318,11 +319,10 @@ func (c *Comparison) Needed() int {
 	if c.Before.Failed == 0 {
 		return 0
 	}
-	more := 0
-	for luck := 1.0; luck >= mostLuck; {
+	const rounding = 1 - 1e-9 // a chance of exactly 1 % is too high on each machine
+	more := 1
+	for fisher.Chance(uint64(c.Before.Failed), uint64(c.Before.Runs), 0, uint64(more)) >= mostLuck*rounding {
 		more++
-		all := float64(c.Before.Runs + more)
-		luck *= (all - float64(c.Before.Failed)) / all
 	}
 	return more
 }
