@@ -170,3 +170,14 @@ func (f sideFormat) Parse(text string) (sim.Value, error) {
 	}
 	return v, nil
 }
+
+// HasMajorityOf reports whether the side has more than half of these servers. That is true without any.
+func (s Side) HasMajorityOf(ids []uint64) bool {
+	in := 0
+	for _, id := range ids {
+		if s.Has(sim.ProcID(id)) {
+			in++
+		}
+	}
+	return len(ids) == 0 || 2*in > len(ids)
+}

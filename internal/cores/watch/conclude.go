@@ -19,7 +19,7 @@ func (w *Watcher) Conclude() (judgement workload.Judgement) {
 	if w == nil {
 		return judgement
 	}
-	w.story.finish()
+	w.story.Finish()
 	w.resolveProposals(w.servers[0], true)
 	w.judges.Close()
 	for _, cl := range w.clients {

@@ -83,17 +83,6 @@ func (w *Watcher) formerVotersDecide() bool {
 	return asked > 0
 }
 
-// hasMajority reports whether most of the ids are in a set, or there are no ids.
-func hasMajority(ids []uint64, among faults.Side) bool {
-	in := 0
-	for _, id := range ids {
-		if among.Has(sim.ProcID(id)) {
-			in++
-		}
-	}
-	return len(ids) == 0 || 2*in > len(ids)
-}
-
 // recordApplied remembers how far every server has applied the log.
 func (w *Watcher) recordApplied() {
 	w.end.applied, w.end.pieces, w.end.committed = w.end.applied[:0], w.end.pieces[:0], w.judges.LedgerEnd()

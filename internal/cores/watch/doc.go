@@ -1,4 +1,4 @@
-// Package watch judges runs of Raft, counts what happens in them, and tells them as stories.
+// Package watch judges runs of Raft, and counts what happens in them.
 //
 // The hosts of servers and fronts (package internal/cores/world) report each event once, to the
 // [Server], the [Front] or the [Watcher] of the run. The methods for this are in events.go. They
@@ -54,6 +54,6 @@
 //   - counts.go, routingcounts.go, optimisations.go and staleness.go have the counters.
 //
 // Output:
-//   - The files whose names begin with story turn a run into text, or into the events of a record.
+//   - story.go connects package story, which turns a run into text, or into the events of a record.
 //   - statetrace.go writes states into traces, and meter.go measures operations.
 package watch

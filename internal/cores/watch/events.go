@@ -53,7 +53,7 @@ func (w *Watcher) MembershipReached() {
 func (w *Watcher) ServersKeptDown(servers faults.Side) {
 	if w != nil {
 		w.counts.Absences += uint64(servers.Len())
-		w.story.keptDown(servers)
+		w.story.KeptDown(servers)
 	}
 }
 
@@ -186,7 +186,7 @@ func (n *Server) ProcessStarting(repaired bool) {
 func (n *Server) StartRefused(err error, excused bool) {
 	if n != nil {
 		n.watcher.counts.StartsRefused++
-		n.watcher.story.startRefused(n, err)
+		n.watcher.story.StartRefused(&n.told, err)
 		n.health.disturbed(n.watcher.run.Now())
 		n.health.failed = !excused
 		if excused {
@@ -251,7 +251,7 @@ func (n *Server) MessageArrived(m *raft.Message) {
 	if n != nil {
 		n.handles, n.handled, n.hearsOfLoss = true, m.Type, n.isNewLoss(m)
 		n.requestBegins(m)
-		n.watcher.story.messageArrived(n, m)
+		n.watcher.story.MessageArrived(&n.told, m)
 		n.messageArrived(m)
 		n.accountArrival(m)
 		if m.Type == raft.MsgSnap {
@@ -279,7 +279,7 @@ func (n *Server) MessageHandled(m *raft.Message) {
 	}
 	if !n.watcher.config.NoRequests {
 		n.watcher.appendAcknowledged(n, m)
-		n.watcher.story.messageHandled(n, m)
+		n.watcher.story.MessageHandled(&n.told, m, len(n.writes) > 0)
 	}
 }
 
@@ -404,7 +404,7 @@ func (n *Server) Recovered(initial *raft.InitialState) {
 			n.recovered(initial)
 			n.openAccounts(initial)
 		} else {
-			n.watcher.story.started(n)
+			n.watcher.story.Started(&n.told)
 		}
 		if !n.health.failed || !n.watcher.config.OnlyClients {
 			n.health.disturbed(n.watcher.run.Now())
@@ -484,7 +484,7 @@ func (n *Server) SnapshotAsked(begins bool) {
 func (n *Server) SnapshotTaken(meta *raft.SnapshotMeta) {
 	if n != nil {
 		n.watcher.counts.Snapshots++
-		n.watcher.story.snapshotTaken(n, meta)
+		n.watcher.story.SnapshotTaken(&n.told, meta)
 		n.judgeSnapshotDue(meta)
 		n.snapshotBegun(meta)
 		if len(meta.ConfState.Outgoing) > 0 {
@@ -505,7 +505,7 @@ func (n *Server) SnapshotDurable(meta *raft.SnapshotMeta) {
 	if n != nil && !n.watcher.config.NoLogs {
 		n.upkeep.saved = meta.Index
 		n.snapshotEnded(meta, false)
-		n.watcher.story.snapshotDurable(n, meta.Index)
+		n.watcher.story.SnapshotDurable(&n.told, meta.Index)
 		n.judgeCompaction(meta)
 		n.accountSaved(meta)
 	}

@@ -69,7 +69,7 @@ func (n *Server) messageSent(m *raft.Message) {
 		n.beliefs.seen.chunks++
 	}
 	if w.story != nil {
-		w.story.messageSent(n, m)
+		w.story.MessageSent(&n.told, m)
 	}
 }
 
@@ -119,7 +119,7 @@ func (n *Server) requestForwarded(to uint64, r *client.Request) {
 	if again := n.countReforwarded(); !again {
 		w.countSituation(n, counters.SituationForwarded)
 	}
-	w.story.requestForwarded(n, to, r)
+	w.story.RequestForwarded(&n.told, to, r)
 	if !w.config.NoDuties {
 		n.judgeForward(to, r)
 		n.judgeForwardedAgain(r)
@@ -128,7 +128,7 @@ func (n *Server) requestForwarded(to uint64, r *client.Request) {
 
 func (n *Server) replySent(r *client.Reply) {
 	w := n.watcher
-	w.story.replySent(n, r)
+	w.story.ReplySent(&n.told, r)
 	n.upkeep.replyCounted(r)
 	if !w.config.NoDuties {
 		n.judgeReplyRoute(r)

@@ -7,6 +7,9 @@ import (
 	"raftsim/sim"
 )
 
+// operation identifies an operation of a client.
+type operation struct{ client, seq uint64 }
+
 // meteredSession is a session that reports its operations to a meter.
 type meteredSession struct {
 	workload.Session

@@ -44,7 +44,7 @@ func (n *Server) recovered(initial *raft.InitialState) {
 	}
 	n.timeoutBegins()
 	n.beliefsBegin(initial)
-	n.watcher.story.recovered(n, initial)
+	n.watcher.story.Recovered(&n.told, initial)
 }
 
 func (n *Server) readyReceived(rd *raft.Ready, st *raft.Status) {
@@ -58,7 +58,7 @@ func (n *Server) readyReceived(rd *raft.Ready, st *raft.Status) {
 	n.judgeRefusals(rd.Dependent)
 	n.judgeNewEntries(rd)
 	if rd.Snapshot != nil {
-		n.watcher.story.snapshotInstalled(n, rd.Snapshot.Index, rd.Snapshot.Term)
+		n.watcher.story.SnapshotInstalled(&n.told, rd.Snapshot.Index, rd.Snapshot.Term)
 		n.watcher.judges.Installed(n.id, rd.Snapshot.Index, rd.Snapshot.Term)
 		n.reported.commit = max(n.reported.commit, rd.Snapshot.Index)
 		n.reported.conf = noConfiguration
@@ -100,7 +100,7 @@ func (n *Server) applied(e *raft.Entry, outcomes []statemachine.Outcome, hash ui
 			"n%d has applied entry %d, and its sessions do not say what became of it", n.id, e.Index))
 	}
 	n.beliefs.applied = e.Index
-	w.story.applied(n, e.Index)
+	w.story.Applied(&n.told, e.Index)
 	if w.states != nil {
 		n.traceEntry(e, outcomes, hash)
 	}
@@ -221,7 +221,7 @@ func (n *Server) observeLog(st *raft.Status) {
 	}
 	if commit := min(st.Commit, known); commit > n.reported.commit {
 		known := j.LedgerEnd()
-		n.watcher.story.committed(n, n.reported.commit+1, commit, commit > known)
+		n.watcher.story.Committed(&n.told, n.reported.commit+1, commit, commit > known)
 		j.Committed(n.id, commit)
 		if commit > known {
 			if !n.watcher.config.NoSituations {
@@ -248,7 +248,7 @@ func (n *Server) observeLog(st *raft.Status) {
 func (n *Server) observeRole(st *raft.Status) {
 	j := &n.watcher.judges
 	if n.watcher.story != nil {
-		n.watcher.story.roleChanged(n, st)
+		n.watcher.story.RoleChanged(&n.told, st)
 	}
 	if s := &n.status; st.Term == s.Term && st.Vote == s.Vote && st.Role == s.Role && st.Lead == s.Lead {
 		return

@@ -32,7 +32,7 @@ func (n *Server) processEnding(how stage.DeathCause) {
 	if n.status.Role == raft.StateLeader {
 		w.leaderDied(n, n.status.Term)
 	}
-	w.story.processEnded(n, how)
+	w.story.ProcessEnded(&n.told, how)
 	counters := n.host.Counters()
 	addServerCounts(&w.counts, counters)
 	if how != stage.Panicked {

@@ -61,7 +61,7 @@ func (n *Server) contactWithin(d int64) bool {
 		}
 	}
 	conf := n.host.Configuration()
-	return hasMajority(conf.Voters, contacts) && hasMajority(conf.Outgoing, contacts)
+	return contacts.HasMajorityOf(conf.Voters) && contacts.HasMajorityOf(conf.Outgoing)
 }
 
 // judgeReadQuorum is called when a leader confirms a read. A majority must have answered messages that
@@ -100,7 +100,7 @@ func (n *Server) judgeReadQuorum(r *openRead, term uint64) {
 		contacts |= faults.SideOf(o.proc)
 	}
 	conf := n.host.Configuration()
-	if hasMajority(conf.Voters, contacts) && hasMajority(conf.Outgoing, contacts) {
+	if contacts.HasMajorityOf(conf.Voters) && contacts.HasMajorityOf(conf.Outgoing) {
 		return
 	}
 	why, mark := fmt.Sprintf("messages that it has sent since %v", since), "without a lease"
@@ -136,7 +136,7 @@ func (n *Server) judgeForwardedRead(m *raft.Message) {
 			contacts |= faults.SideOf(sim.ProcID(i + 1))
 		}
 	}
-	if conf := n.host.Configuration(); !hasMajority(conf.Voters, contacts) || !hasMajority(conf.Outgoing, contacts) {
+	if conf := n.host.Configuration(); !contacts.HasMajorityOf(conf.Voters) || !contacts.HasMajorityOf(conf.Outgoing) {
 		n.watcher.addMarked(checker.Evidence{}, checker.Linearizability, "read-without-quorum", "for another server", n.id, fmt.Sprintf(
 			"n%d leads term %d and confirms a read of n%d, which arrived at %v; of the voters, only %v have answered messages that it has sent since",
 			n.id, m.Term, m.To, arrived, contacts))

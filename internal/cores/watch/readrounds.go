@@ -48,7 +48,7 @@ func (n *Server) judgeReadRound(m *raft.Message) {
 		}
 	}
 	conf := n.host.Configuration()
-	if !hasMajority(conf.Voters, contacts) || !hasMajority(conf.Outgoing, contacts) {
+	if !contacts.HasMajorityOf(conf.Voters) || !contacts.HasMajorityOf(conf.Outgoing) {
 		n.watcher.addFinding(checker.Bound, "read-rounds-without-answer", n.id, fmt.Sprintf(
 			"n%d leads term %d and sends heartbeats for reads again, although no majority has answered any of the last %d such rounds", n.id, m.Term, maxReadRounds))
 	}

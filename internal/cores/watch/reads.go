@@ -89,7 +89,7 @@ const maxFirstReads = 256
 const maxOpenReads = 1 << 10
 
 func (n *Server) readConfirmed(client, seq, term uint64) {
-	n.watcher.story.readConfirmed(n, client, workload.Operation(seq))
+	n.watcher.story.ReadConfirmed(&n.told, client, workload.Operation(seq))
 	for i := range n.openReads {
 		if r := &n.openReads[i]; r.client == client && r.seq == seq {
 			if !r.lease || !n.watcher.leasesVoid {

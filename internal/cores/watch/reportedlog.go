@@ -72,7 +72,7 @@ func (n *Server) reportUnwritten(st *raft.Status) {
 func (n *Server) entryAppended(e *raft.Entry) {
 	n.reportEntry(e)
 	n.reported.newestTerm = max(n.reported.newestTerm, e.Term)
-	n.watcher.story.entryAppended(n, e)
+	n.watcher.story.EntryAppended(&n.told, e)
 	if !n.watcher.config.NoSituations && n.status.Role == raft.StateLeader && e.Term == n.status.Term {
 		n.watcher.proposalAppended(n, e)
 	}

@@ -40,12 +40,12 @@ func (v *situationTracker) reset(servers int) {
 // countSituation counts a situation at server n.
 func (w *Watcher) countSituation(n *Server, what counters.Situation) {
 	w.counts.Situations[what]++
-	w.story.addSituation(n, what)
+	w.story.AddSituation(&n.told, what)
 }
 
 // logTruncated is called when a server loses the entries from index on.
 func (w *Watcher) logTruncated(n *Server, from uint64) {
-	w.story.logTruncated(n, from)
+	w.story.LogTruncated(&n.told, from)
 	w.resolveProposals(n, true)
 	if n.status.Role == raft.StateLeader || n.reported.newestTerm >= n.status.Term { // it may lose entries of this leader
 		return
@@ -96,7 +96,7 @@ func (w *Watcher) appendAcknowledged(n *Server, m *raft.Message) {
 	}
 	if found := (acknowledgedIndex{term: st.Term, index: m.Index}); 2*have > w.run.Voters().Len() && w.situations.notCounted != found {
 		w.situations.notCounted = found
-		w.story.oldTermNotCounted(n, m.Index)
+		w.story.OldTermNotCounted(&n.told, m.Index)
 		w.countSituation(n, counters.SituationOldTermNotCounted)
 	}
 }
@@ -110,7 +110,7 @@ func (w *Watcher) commandAnswered(n *Server) {
 
 // requestArrived is called before a server handles a request.
 func (w *Watcher) requestArrived(n *Server, r *client.Request) {
-	w.story.requestArrived(n, r)
+	w.story.RequestArrived(&n.told, r)
 	if r.Hops > 0 && r.Kind != client.KindRead && n.host.Running() && n.status.Role != raft.StateLeader {
 		w.countSituation(n, counters.SituationExLeaderReached)
 	}
@@ -119,7 +119,7 @@ func (w *Watcher) requestArrived(n *Server, r *client.Request) {
 // changeAnswered is called when a leader has answered a request to change the membership.
 func (w *Watcher) changeAnswered(n *Server, err error) {
 	if errors.Is(err, raft.ErrNoCommitInTerm) {
-		w.story.changeRefused(n)
+		w.story.ChangeRefused(&n.told)
 		w.countSituation(n, counters.SituationChangeRefused)
 	}
 }

@@ -94,7 +94,7 @@ func (w *Watcher) noteCatchUp(leader *Server) {
 // hasQuorum reports whether a set of servers is a quorum of the configuration that n has.
 func (n *Server) hasQuorum(among faults.Side) bool {
 	conf := n.host.Configuration()
-	return hasMajority(conf.Voters, among) && hasMajority(conf.Outgoing, among)
+	return among.HasMajorityOf(conf.Voters) && among.HasMajorityOf(conf.Outgoing)
 }
 
 // majorityLost reports whether each possible leader needs a server whose disk a fault has damaged. Such a

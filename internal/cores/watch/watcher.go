@@ -5,6 +5,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/cores/ledger"
+	"raftsim/internal/cores/story"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/counters"
 	"raftsim/raft"
@@ -86,7 +87,7 @@ type Watcher struct {
 	progress   progressJudge
 	truths     truths
 	sessions   sessionBook
-	story      *story          // nil without a Narrator and without Events
+	story      *story.Story    // nil without a Narrator and without Events
 	states     sim.StateTracer // the tracer of the run, if it implements this
 	counts     counters.Counts
 	exemptions checker.Exemptions // that the run has used
@@ -122,8 +123,9 @@ type Server struct {
 	handled     raft.MessageType // of that message
 	hearsOfLoss bool             // isNewLoss of that message
 
-	scratch        raft.Status // reused by eventHandled
-	idleBefore     bool        // isIdleLeader before the last question for a change of the membership
+	told           story.Server // what the story sees of it
+	scratch        raft.Status  // reused by eventHandled
+	idleBefore     bool         // isIdleLeader before the last question for a change of the membership
 	asked          askedChange
 	saved          savedSnapshot
 	accounts       accounts
@@ -233,24 +235,12 @@ func (w *Watcher) Reset(run Run, c Config) {
 	w.encoding.seen = [len(w.encoding.seen)]uint64{}
 	w.calm, w.end = calm{}, quietEnd{applied: w.end.applied[:0], pieces: w.end.pieces[:0]}
 	w.counts = counters.Counts{}
-	w.story = newStory(w, &c)
+	w.story = newStory(run, &c)
 	w.servers, w.clients, w.fronts = w.servers[:0], w.clients[:0], w.fronts[:0]
 	w.exemptions = 0
 	w.exemptByOptions(c.DecodeDisks)
 	w.progress.reset(w)
 	w.sessions = sessionBook{}
-}
-
-// WrapForStory returns the session and the tracer that the run must use. They report to the story
-// and pass every call on to s and t.
-func (w *Watcher) WrapForStory(s workload.Session, t sim.Tracer) (workload.Session, sim.Tracer) {
-	if w == nil || w.story == nil {
-		return s, t
-	}
-	if w.story.record != nil { // package stage writes the disturbances
-		return &storySession{s, w.story}, t
-	}
-	return &storySession{s, w.story}, storyTracer{w.story}
 }
 
 // AddServer returns the watcher of the next server, nil if w is nil. Servers must be added in the
@@ -270,6 +260,8 @@ func (w *Watcher) AddServer(host Host, disk Disk) *Server {
 		announced: n.announced[:0], accounts: n.accounts.emptied(),
 		followers: n.followers[:0], transfer: transfer{asked: sim.Never}, readNames: readNames{sorted: n.readNames.sorted[:0]},
 	}
+	n.told = story.Server{ID: n.id, Proc: n.proc, Host: host, Disk: disk, Status: &n.status}
+	w.story.AddServer(&n.told)
 	w.servers = append(w.servers, n)
 	if t, ok := w.config.Tracer.(ServerTracer); ok {
 		t.AddServer(w.run, n.proc, host, disk)

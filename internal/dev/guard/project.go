@@ -150,8 +150,9 @@ var table = []room{
 		"sim", "network", "faults", "checker", "raft/client", "scenarios/record", "scenarios/workload", "internal/check/evidence", "internal/crash/fingerprint",
 		"internal/run/behaviour", "internal/run/counters", "internal/run/disk", "internal/run/stage",
 	}},
+	{name: "internal/cores/story", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/run/contract", "internal/run/counters"}},
 	// Watchers see hosts through an interface. The world reports events to them.
-	{name: "internal/cores/watch", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/ledger", "internal/run/contract", "internal/run/counters"}},
+	{name: "internal/cores/watch", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/ledger", "internal/cores/story", "internal/run/contract", "internal/run/counters"}},
 	{name: "internal/cores/world", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/ledger", "internal/cores/watch", "internal/run/contract", "internal/run/counters"}},
 
 	// These are two more protocols. Of Raft they use only the clients, the map and the file system.
@@ -159,7 +160,7 @@ var table = []room{
 	{name: "internal/paxos/epaxos", floor: 2, deterministic: true, imports: []string{"internal/paxos"}},
 	{name: "internal/paxos/sdpaxos", floor: 2, deterministic: true, imports: []string{"internal/paxos", "raft/statemachine"}},
 	{name: "internal/paxos/server", floor: 2, deterministic: true, imports: []string{"internal/paxos", "raft/client", "raft/vfs"}},
-	{name: "internal/paxos/cluster", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/watch", "internal/cores/world", "internal/report/sentences", "internal/run/contract", "internal/run/counters"}},
+	{name: "internal/paxos/cluster", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/watch", "internal/cores/story", "internal/cores/world", "internal/report/sentences", "internal/run/contract", "internal/run/counters"}},
 
 	{name: "scenarios", floor: 5, deterministic: true, below: 5},
 

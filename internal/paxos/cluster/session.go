@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/story"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 	"raftsim/raft/statemachine"
@@ -113,7 +113,7 @@ func (s *session) Complete(client, seq, step, version uint64, result []byte) err
 	s.outages.End(int64(s.world.stage.Kernel.Now()), true)
 	err := s.Session.Complete(client, seq, step, 0, result)
 	if w := s.world; w.told() {
-		answer := string(s.Session.(watch.Answerer).Answer(nil, client, seq))
+		answer := string(s.Session.(story.Answerer).Answer(nil, client, seq))
 		values := []any{"number", seq, "answer", answer}
 		if events := w.stage.Events; events != nil && events.Current() != nil {
 			values = append(values, "server", events.Current().Str("from"))

@@ -30,26 +30,6 @@ type SituationNarrator interface {
 	Situation(at sim.Time, proc sim.ProcID, what counters.Situation)
 }
 
-// A line looks like this:
-//
-//	0.302141  n1          appends 3/t1 (c1#2 put k0); sends 3/t1 to n2, n3 (cut off)  [situation]
-//	0.304012  n2 n4       stores 3/t1
-//
-// It has the time in seconds, the process, and its actions in order. If several processes do the
-// same one after the other, they share a line with the time of the first. Entries are named by
-// index and term, and operations by client and number. The name of a write also stands for the
-// value that it wrote. The situations that the line caused stand at its end (situations.go), except
-// everyday ones. A line with "!" is a disturbance that struck, as in the overrides of a case.
-//
-// A picture has one row per server:
-//
-//	             1 2 3 4
-//	n1  t2  leads  1 1 2|2
-//	n2  t1  down   1 1|1
-//
-// The row has the server's term and role, and the term of every entry in its log. Behind the bar
-// are the entries that the server does not know to be committed.
-
 // Meter receives every operation of a client when it is over, and the counters of all clients at
 // the end. It takes no part in the run.
 type Meter interface {

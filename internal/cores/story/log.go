@@ -1,4 +1,4 @@
-package watch
+package story
 
 import (
 	"fmt"
@@ -22,7 +22,7 @@ type shownEntry struct {
 	of      operation // zero unless it holds one
 }
 
-func (s *story) log(id sim.ProcID) *shownLog {
+func (s *Story) log(id sim.ProcID) *shownLog {
 	l := &s.logs[id-1]
 	l.first = max(l.first, 1)
 	return l

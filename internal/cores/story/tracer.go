@@ -1,4 +1,4 @@
-package watch
+package story
 
 import (
 	"fmt"
@@ -11,12 +11,15 @@ import (
 	"raftsim/sim"
 )
 
-// storyTracer tells the story about disturbances and the end of faults. It passes every call on to
+// tracer tells the story about disturbances and the end of faults. It passes every call on to
 // the tracer that the run has anyway.
-type storyTracer struct{ *story }
+type tracer struct {
+	*Story
+	next sim.Tracer // may be nil
+}
 
 // Step implements sim.Tracer.
-func (t storyTracer) Step(n uint64, ev sim.Event, line []byte, digest uint64) {
+func (t tracer) Step(n uint64, ev sim.Event, line []byte, digest uint64) {
 	if t.next != nil {
 		t.next.Step(n, ev, line, digest)
 	}
@@ -29,8 +32,8 @@ func (t storyTracer) Step(n uint64, ev sim.Event, line []byte, digest uint64) {
 	}
 	switch ev.Kind {
 	case stage.EventHeal:
-		if d, ok := t.watcher.run.Effect(ev.Payload); ok {
-			t.disturbed(fmt.Sprintf("over: %s", t.watcher.config.Vocabulary.AppendKey(nil, d.Key)))
+		if d, ok := t.run.Effect(ev.Payload); ok {
+			t.disturbed(fmt.Sprintf("over: %s", t.config.Vocabulary.AppendKey(nil, d.Key)))
 		}
 	case stage.EventFaultsEnd:
 		t.remark(fact{}, "all faults end: from here on, the cluster must make progress")
@@ -38,18 +41,18 @@ func (t storyTracer) Step(n uint64, ev sim.Event, line []byte, digest uint64) {
 }
 
 // Disturbed implements sim.DisturbanceTracer.
-func (t storyTracer) Disturbed(at sim.Time, line []byte) {
+func (t tracer) Disturbed(at sim.Time, line []byte) {
 	if next, ok := t.next.(sim.DisturbanceTracer); ok {
 		next.Disturbed(at, line)
 	}
-	d, err := t.watcher.config.Vocabulary.ParseLine(string(line))
+	d, err := t.config.Vocabulary.ParseLine(string(line))
 	if err != nil {
 		return // an aim that has found its target, or a kind that is only for machines
 	}
 	switch p := d.Key.Purpose(); {
-	case p == workload.PurposeOperation || p == t.watcher.config.ElectionPurpose:
+	case p == workload.PurposeOperation || p == t.config.ElectionPurpose:
 		return // the following lines show it
-	case t.watcher.config.Noisy && (network.Owns(p) || p == disk.SlowSync):
+	case t.config.Noisy && (network.Owns(p) || p == disk.SlowSync):
 		return // there are too many of them
 	}
 	key, value, _ := strings.Cut(string(line), " = ")
@@ -58,12 +61,12 @@ func (t storyTracer) Disturbed(at sim.Time, line []byte) {
 }
 
 // disturbed writes a disturbance after the line that it interrupts.
-func (t storyTracer) disturbed(line string) {
-	if t.watcher.run.Now() == t.at && (len(t.line) > 0 || len(t.sends.to) > 0) {
+func (t tracer) disturbed(line string) {
+	if t.run.Now() == t.at && (len(t.line) > 0 || len(t.sends.to) > 0) {
 		t.disturbances = append(t.disturbances, line)
 		return
 	}
 	t.flush()
-	t.at, t.proc = t.watcher.run.Now(), 0
+	t.at, t.proc = t.run.Now(), 0
 	t.writeEvent("!", line)
 }

@@ -1,4 +1,4 @@
-package watch
+package story
 
 import (
 	"strings"
@@ -78,7 +78,7 @@ func TestAChangeWithoutItsResultIsNamed(t *testing.T) {
 		"members n2, n4":                              {Changes: changes, Result: raft.ConfState{Voters: []uint64{2, 4}}},
 	} {
 		entry := raft.Entry{Type: raft.EntryConfChange, Data: raft.AppendConfChange(nil, &change)}
-		if got := new(story).show(&entry).content; got != want {
+		if got := new(Story).show(&entry).content; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -1,4 +1,4 @@
-package watch
+package story
 
 import (
 	"fmt"
@@ -10,11 +10,10 @@ import (
 const maxColumns = 20
 
 // draw writes a picture of all logs.
-func (s *story) draw() {
-	w := s.watcher
+func (s *Story) draw() {
 	from, last, wide := ^uint64(0), uint64(0), 1
-	for i, n := range w.servers {
-		if l := s.log(n.proc); !n.host.Spare() {
+	for i, n := range s.servers {
+		if l := s.log(n.Proc); !n.Host.Spare() {
 			from, last = min(from, l.first), max(last, l.last())
 			if k := len(s.logs[i].entries); k > 0 {
 				wide = max(wide, len(fmt.Sprint(l.entries[k-1].term)))
@@ -35,8 +34,8 @@ func (s *story) draw() {
 		b = fmt.Appendf(b, " %*d", wide, i)
 	}
 	s.out.Tell(b)
-	for _, n := range w.servers {
-		if n.host.Spare() {
+	for _, n := range s.servers {
+		if n.Host.Spare() {
 			continue
 		}
 		b = s.drawRow(append(b[:0], indent...), n, from, last, wide)
@@ -45,25 +44,25 @@ func (s *story) draw() {
 	s.buffer = b
 }
 
-func (s *story) drawRow(b []byte, n *Server, from, last uint64, wide int) []byte {
+func (s *Story) drawRow(b []byte, n *Server, from, last uint64, wide int) []byte {
 	term, role := "-", "down"
 	commit := uint64(0)
-	if n.host.Up() {
-		st := n.host.Status()
+	if n.Host.Up() {
+		st := n.Host.Status()
 		commit = st.Commit
 		term = fmt.Sprintf("t%d", st.Term)
-		if role = ""; n.host.Running() && st.Role != raft.StateFollower {
+		if role = ""; n.Host.Running() && st.Role != raft.StateFollower {
 			role = [...]string{raft.StateLeader: "leads", raft.StateCandidate: "stands", raft.StatePreCandidate: "asks"}[st.Role]
 		}
-		if n.host.Paused() {
+		if n.Host.Paused() {
 			role = "paused"
 		}
 	}
-	b = fmt.Appendf(b, "n%-3d %-4s %-6s", n.id, term, role)
-	log := s.log(n.proc)
+	b = fmt.Appendf(b, "n%-3d %-4s %-6s", n.ID, term, role)
+	log := s.log(n.Proc)
 	for i := from; i <= last; i++ {
 		bar := byte(' ')
-		if n.host.Up() && i == commit+1 {
+		if n.Host.Up() && i == commit+1 {
 			bar = '|'
 		}
 		e, ok := log.at(i)
@@ -76,7 +75,7 @@ func (s *story) drawRow(b []byte, n *Server, from, last uint64, wide int) []byte
 			b = fmt.Appendf(b, "%c%*s", bar, wide, "")
 		}
 	}
-	if n.host.Up() && commit == last {
+	if n.Host.Up() && commit == last {
 		b = append(b, '|')
 	}
 	for len(b) > 0 && b[len(b)-1] == ' ' {

@@ -1,4 +1,4 @@
-package watch
+package story
 
 import (
 	"fmt"
@@ -29,21 +29,19 @@ type outline struct {
 }
 
 // RecordState writes the state of the server into the record, if there is one and the state has changed.
-// Hosts call it after each step.
-func (n *Server) RecordState() {
-	if n == nil || !n.watcher.story.recording() {
+func (s *Story) RecordState(n *Server) {
+	if !s.recording() {
 		return
 	}
-	s := n.watcher.story
-	shown, log := &s.states[n.id-1], s.log(n.proc)
-	now := n.outline(shown)
+	shown, log := &s.states[n.ID-1], s.log(n.Proc)
+	now := s.outline(n, shown)
 	now.snapshot = log.snapshot
 	if now == shown.outline {
 		return
 	}
 	st := &now.raft
-	if n.host.Running() && !st.Replacing {
-		shown.terms, shown.members = n.logTerms(st), n.host.Configuration()
+	if n.Host.Running() && !st.Replacing {
+		shown.terms, shown.members = s.logTerms(n, st), n.Host.Configuration()
 		shown.changes = slices.DeleteFunc(slices.Clone(log.changes), func(i uint64) bool { return i < st.FirstIndex || i > st.LastIndex })
 	}
 	shown.outline = now
@@ -54,7 +52,7 @@ func (n *Server) RecordState() {
 	if now.durable >= 0 {
 		f = f.with("durable", now.durable)
 	}
-	s.note(n.proc, f, now.text)
+	s.note(n.Proc, f, now.text)
 }
 
 func procs(ids []uint64) []sim.ProcID {
@@ -65,13 +63,13 @@ func procs(ids []uint64) []sim.ProcID {
 	return list
 }
 
-func (n *Server) outline(shown *shownState) outline {
-	h, o, disk := n.host, shown.outline, n.disk.Stats()
+func (s *Story) outline(n *Server, shown *shownState) outline {
+	h, o, disk := n.Host, shown.outline, n.Disk.Stats()
 	// A clock that drifts changes all the time, so it is read only in the server's own steps and after faults.
-	ahead, record := h.LocalTime()-int64(n.watcher.run.Now()), n.watcher.story.record
+	ahead, record := h.LocalTime()-int64(s.run.Now()), s.record
 	if step := record.Current(); o.status == "" {
 		shown.clock, o.durable = ahead, -1
-	} else if step == nil || step.Proc == "" || step.Proc == record.Name(n.proc) {
+	} else if step == nil || step.Proc == "" || step.Proc == record.Name(n.Proc) {
 		o.ahead = (ahead - shown.clock) / int64(time.Millisecond)
 	}
 	o.syncs = disk.Syncs - disk.Completed - disk.SyncsLost - disk.SyncsLanded
@@ -105,12 +103,12 @@ func (n *Server) outline(shown *shownState) outline {
 
 // logTerms returns the terms of the log as pairs: the index from which a term holds, and the term. Terms
 // never decrease along a log, so a binary search finds where each one begins.
-func (n *Server) logTerms(st *raft.Status) (pairs []uint64) {
+func (s *Story) logTerms(n *Server, st *raft.Status) (pairs []uint64) {
 	first := max(st.FirstIndex, 1)
 	for last := st.LastIndex; last >= first; {
-		term, low := n.termAt(last, st), first
+		term, low := s.termAt(n, last, st), first
 		for high := last; low < high; {
-			if middle := low + (high-low)/2; n.termAt(middle, st) >= term {
+			if middle := low + (high-low)/2; s.termAt(n, middle, st) >= term {
 				high = middle
 			} else {
 				low = middle + 1
@@ -124,11 +122,11 @@ func (n *Server) logTerms(st *raft.Status) (pairs []uint64) {
 }
 
 // termAt returns the term of an entry. If the core does not show it, the story may have seen it.
-func (n *Server) termAt(index uint64, st *raft.Status) uint64 {
-	if e, held, _ := n.host.Entry(index); held {
+func (s *Story) termAt(n *Server, index uint64, st *raft.Status) uint64 {
+	if e, held, _ := n.Host.Entry(index); held {
 		return e.Term
 	}
-	log := n.watcher.story.log(n.proc)
+	log := s.log(n.Proc)
 	if e, ok := log.at(index); ok {
 		return e.term
 	}
@@ -138,17 +136,15 @@ func (n *Server) termAt(index uint64, st *raft.Status) uint64 {
 	return st.LastTerm
 }
 
-// RecordWaits writes into the record what the server waits for, by its last state. Hosts call it at a
-// standstill.
-func (n *Server) RecordWaits() {
-	if n == nil || !n.watcher.story.recording() {
+// RecordWaits writes into the record what the server waits for, by its last state. committed is the last entry that any server has committed.
+func (s *Story) RecordWaits(n *Server, committed uint64) {
+	if !s.recording() {
 		return
 	}
-	s := n.watcher.story
-	own := &s.states[n.id-1]
+	own := &s.states[n.ID-1]
 	st := &own.raft
 	waits := func(peer uint64, format string, args ...any) {
-		s.note(n.proc, as(kind.Waits, "for", sim.ProcID(peer)), fmt.Sprintf(format, args...))
+		s.note(n.Proc, as(kind.Waits, "for", sim.ProcID(peer)), fmt.Sprintf(format, args...))
 	}
 	if own.status != "up" || own.role == "" {
 		return
@@ -158,19 +154,19 @@ func (n *Server) RecordWaits() {
 	}
 	voters := slices.Compact(slices.Sorted(slices.Values(slices.Concat(own.members.Voters, own.members.Outgoing))))
 	for _, id := range voters {
-		if id == n.id || n.watcher.server(sim.ProcID(id)) == nil {
+		if id == n.ID || s.server(sim.ProcID(id)) == nil {
 			continue
 		}
 		switch other := &s.states[id-1].raft; {
 		case st.Role == raft.StatePreCandidate:
 			waits(id, "asks %s for a pre-vote in term %d", s.receiverText(n, id), st.Term+1)
-		case st.Role == raft.StateCandidate && (other.Term != st.Term || other.Vote != n.id):
+		case st.Role == raft.StateCandidate && (other.Term != st.Term || other.Vote != n.ID):
 			waits(id, "waits for the vote of %s in term %d", s.receiverText(n, id), st.Term)
 		case st.Role == raft.StateLeader && st.Commit < st.LastIndex && (other.LastTerm != st.LastTerm || other.LastIndex <= st.Commit):
 			waits(id, "waits for %s to store entry %d", s.receiverText(n, id), st.Commit+1)
 		}
 	}
-	switch committed := n.watcher.judges.LedgerEnd(); {
+	switch {
 	case st.Role != raft.StateFollower:
 	case st.Lead == raft.None:
 		waits(0, "waits for a leader in term %d", st.Term)

@@ -1,8 +1,9 @@
-package watch
+package story
 
 import (
 	"fmt"
 
+	"raftsim/checker"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 	"raftsim/raft"
@@ -19,8 +20,10 @@ type fact struct {
 func as(kind string, values ...any) fact { return fact{kind, values} }
 
 func (f fact) with(values ...any) fact { return fact{f.kind, append(f.values, values...)} }
-func (f fact) milestone() fact         { return f.with("mark", 1) }
-func (f fact) routine() fact           { return f.with("mark", -1) }
+
+func (f fact) milestone() fact { return f.with("mark", 1) }
+
+func (f fact) routine() fact { return f.with("mark", -1) }
 
 // about adds the operation that a fact concerns.
 func (f fact) about(client, seq uint64) fact {
@@ -67,55 +70,53 @@ func (l *shownLog) changed(kind string, first, last uint64) fact {
 }
 
 // note writes the event of a clause.
-func (s *story) note(proc sim.ProcID, f fact, text string) {
+func (s *Story) note(proc sim.ProcID, f fact, text string) {
 	if f.kind != "" {
 		s.record.Add(proc, f.kind, text, f.values...)
 	}
 }
 
 // recording reports whether the story goes into a record. The next methods write what only a record has.
-func (s *story) recording() bool { return s != nil && s.record != nil }
+func (s *Story) recording() bool { return s != nil && s.record != nil }
 
-func (s *story) started(n *Server) {
+func (s *Story) Started(n *Server) {
 	if s.recording() {
-		s.addClause(n.proc, as(kind.Started, "mark", n.host.Restarted()), "starts")
+		s.addClause(n.Proc, as(kind.Started, "mark", n.Host.Restarted()), "starts")
 	}
 }
 
-func (s *story) startRefused(n *Server, err error) {
+func (s *Story) StartRefused(n *Server, err error) {
 	if s.recording() {
-		s.addClause(n.proc, as(kind.RefusedStart, "error", fmt.Sprint(err)).milestone(), "refuses to start: %v", err)
+		s.addClause(n.Proc, as(kind.RefusedStart, "error", fmt.Sprint(err)).milestone(), "refuses to start: %v", err)
 	}
 }
 
-func (s *story) snapshotTaken(n *Server, meta *raft.SnapshotMeta) {
+func (s *Story) SnapshotTaken(n *Server, meta *raft.SnapshotMeta) {
 	if s.recording() {
-		s.addClause(n.proc, as(kind.TookSnapshot, "index", meta.Index, "term", meta.Term), "takes a snapshot up to %s with the %s",
+		s.addClause(n.Proc, as(kind.TookSnapshot, "index", meta.Index, "term", meta.Term), "takes a snapshot up to %s with the %s",
 			entryName(meta.Index, meta.Term), membersText(&meta.ConfState))
 	}
 }
 
-func (s *story) snapshotDurable(n *Server, index uint64) {
+func (s *Story) SnapshotDurable(n *Server, index uint64) {
 	if s.recording() {
-		s.log(n.proc).snapshot = index
+		s.log(n.Proc).snapshot = index
 	}
 }
 
-// Tell adds a remark that belongs to no process to the story or the record, if the run has one. kind is that
-// of its event, and values are pairs of a name and a value.
-func (w *Watcher) Tell(kind, text string, values ...any) {
-	if w != nil && w.story != nil {
-		w.story.remark(as(kind, values...), "%s", text)
+// Tell adds a remark that belongs to no process. kind is that of its event, and values are pairs of a name and a value.
+func (s *Story) Tell(kind, text string, values ...any) {
+	if s != nil {
+		s.remark(as(kind, values...), "%s", text)
 	}
 }
 
-// RecordViolations writes the new violations that the judges of package checker have found into the record,
-// if there is one. Package stage writes the others. Hosts call it after each step.
-func (w *Watcher) RecordViolations() {
-	if w == nil || !w.story.recording() {
+// RecordViolations writes those violations into the record that an earlier call has not written.
+func (s *Story) RecordViolations(found *checker.Findings) {
+	if !s.recording() {
 		return
 	}
-	for s, all := w.story, w.judges.Findings.All(); s.violations < len(all); s.violations++ {
+	for all := found.All(); s.violations < len(all); s.violations++ {
 		s.record.AddViolation(all[s.violations])
 	}
 }

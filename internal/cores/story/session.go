@@ -1,4 +1,4 @@
-package watch
+package story
 
 import (
 	"raftsim/internal/run/kind"
@@ -12,24 +12,24 @@ type Answerer interface {
 	Answer(dst []byte, client, seq uint64) []byte
 }
 
-// storySession is a session that tells the story about the operations of clients.
-type storySession struct {
+// session is a session that tells the story about the operations of clients.
+type session struct {
 	workload.Session
-	story *story
+	story *Story
 }
 
-func (s *storySession) proc(id uint64) sim.ProcID { return stage.ClientBase + sim.ProcID(id) }
+func (s *session) proc(id uint64) sim.ProcID { return stage.ClientBase + sim.ProcID(id) }
 
 // Invoke implements workload.Session.
-func (s *storySession) Invoke(id, seq uint64, choice int64, step uint64, dst []byte) ([]byte, error) {
-	what := string(s.story.watcher.config.Application.AppendChoice(nil, choice))
+func (s *session) Invoke(id, seq uint64, choice int64, step uint64, dst []byte) ([]byte, error) {
+	what := string(s.story.config.Application.AppendChoice(nil, choice))
 	s.story.choices[operation{id, seq}] = what
 	s.story.addClause(s.proc(id), s.invoked(seq, choice, what), "invokes %s (c%d#%d)", what, id, seq)
 	return s.Session.Invoke(id, seq, choice, step, dst)
 }
 
 // Complete implements workload.Session.
-func (s *storySession) Complete(id, seq, step, index uint64, result []byte) error {
+func (s *session) Complete(id, seq, step, index uint64, result []byte) error {
 	err := s.Session.Complete(id, seq, step, index, result)
 	answer := "done"
 	switch t := s.Session.(type) {
@@ -45,13 +45,13 @@ func (s *storySession) Complete(id, seq, step, index uint64, result []byte) erro
 }
 
 // Abandon implements workload.Session.
-func (s *storySession) Abandon(id, seq, step uint64) {
+func (s *session) Abandon(id, seq, step uint64) {
 	s.Session.Abandon(id, seq, step)
 	s.story.addClause(s.proc(id), as(kind.Abandoned, "number", seq), "gives up c%d#%d %s: the outcome is unknown", id, seq, s.story.choices[operation{id, seq}])
 }
 
 // invoked returns the fact that an operation begins.
-func (s *storySession) invoked(seq uint64, choice int64, what string) fact {
+func (s *session) invoked(seq uint64, choice int64, what string) fact {
 	f := as(kind.Invoked, "number", seq, "what", what)
 	if keyed, ok := s.Session.(interface{ KeyName(choice int64) string }); ok {
 		if key := keyed.KeyName(choice); key != "" {
@@ -62,7 +62,7 @@ func (s *storySession) invoked(seq uint64, choice int64, what string) fact {
 }
 
 // completed returns the fact that the message of this step has brought an answer.
-func (s *storySession) completed(seq uint64, answer string) fact {
+func (s *session) completed(seq uint64, answer string) fact {
 	f := as(kind.Completed, "number", seq, "answer", answer)
 	if s.story.record != nil {
 		if step := s.story.record.Current(); step != nil && step.Kind == kind.Delivered {

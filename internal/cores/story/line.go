@@ -1,4 +1,4 @@
-package watch
+package story
 
 import (
 	"bytes"
@@ -21,21 +21,21 @@ type gatheredSends struct {
 
 // addClause adds a clause to the line of a process. It begins a new line if the time or the process
 // has changed.
-func (s *story) addClause(proc sim.ProcID, f fact, format string, args ...any) {
+func (s *Story) addClause(proc sim.ProcID, f fact, format string, args ...any) {
 	s.startLine(proc)
 	s.addGathered()
 	s.appendClause(f, format, args...)
 }
 
-func (s *story) startLine(proc sim.ProcID) {
-	if now := s.watcher.run.Now(); now != s.at || proc != s.proc {
+func (s *Story) startLine(proc sim.ProcID) {
+	if now := s.run.Now(); now != s.at || proc != s.proc {
 		s.flush()
 		s.at, s.proc, s.saidCommitted, s.saidApplied, s.saidPreVote, s.saidLeads, s.leaseRead = now, proc, 0, false, false, false, operation{}
 	}
 }
 
 // appendClause adds a clause, or counts it if the line ends with the same one.
-func (s *story) appendClause(f fact, format string, args ...any) {
+func (s *Story) appendClause(f fact, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	if s.record != nil {
 		s.note(s.proc, f, text)
@@ -54,7 +54,7 @@ func (s *story) appendClause(f fact, format string, args ...any) {
 }
 
 // addGathered adds clauses for the entries that were stored and sent.
-func (s *story) addGathered() {
+func (s *Story) addGathered() {
 	if s.stores.last > 0 {
 		first, last := s.stores.first, s.stores.last
 		s.stores.last = 0
@@ -63,7 +63,7 @@ func (s *story) addGathered() {
 	s.addSends()
 }
 
-func (s *story) addSends() {
+func (s *Story) addSends() {
 	if len(s.sends.to) == 0 {
 		return
 	}
@@ -73,19 +73,19 @@ func (s *story) addSends() {
 	s.sends.to = to[:0]
 }
 
-// addSituation adds a situation to the line of a server.
-func (s *story) addSituation(n *Server, what counters.Situation) {
+// AddSituation adds a situation to the line of a server.
+func (s *Story) AddSituation(n *Server, what counters.Situation) {
 	if s == nil || what < counters.SituationNoMajorityWrite { // the situations before it are everyday ones
 		return
 	}
-	s.startLine(n.proc)
+	s.startLine(n.Proc)
 	if slices.Contains(s.situations, what) {
 		return
 	}
 	s.situations = append(s.situations, what)
 	if s.record != nil {
 		spec := counters.Situations()[what]
-		s.record.Add(n.proc, kind.Situation, spec.Doc, "name", spec.Name)
+		s.record.Add(n.Proc, kind.Situation, spec.Doc, "name", spec.Name)
 	}
 }
 
@@ -102,7 +102,7 @@ const maxJoinDelay = sim.Time(20 * time.Millisecond)
 
 // flush ends the line. If another process did the same just before, it only adds the process to the
 // previous line.
-func (s *story) flush() {
+func (s *Story) flush() {
 	s.addGathered()
 	if s.record != nil {
 		s.situations = s.situations[:0]
@@ -123,7 +123,7 @@ func (s *story) flush() {
 		s.line = append(s.line, ']')
 	}
 	if len(s.line) > 0 {
-		if proc := s.watcher.config.Vocabulary.AppendProc(nil, s.proc); len(s.held.procs) > 0 && len(s.held.procs)+len(proc) < procWidth && s.at <= s.held.at+maxJoinDelay &&
+		if proc := s.config.Vocabulary.AppendProc(nil, s.proc); len(s.held.procs) > 0 && len(s.held.procs)+len(proc) < procWidth && s.at <= s.held.at+maxJoinDelay &&
 			bytes.Equal(s.line, s.held.text) {
 			s.held.procs = append(append(s.held.procs, ' '), proc...)
 		} else {
@@ -136,14 +136,14 @@ func (s *story) flush() {
 		s.writeEvent("!", line)
 	}
 	s.disturbances, s.situations = s.disturbances[:0], s.situations[:0]
-	if s.drawPending && s.watcher.run.Now() > s.at { // once for all events of the same time
+	if s.drawPending && s.run.Now() > s.at { // once for all events of the same time
 		s.drawPending = false
 		s.draw()
 	}
 }
 
 // writeHeld writes the previous line, which flush keeps until the next one differs.
-func (s *story) writeHeld() {
+func (s *Story) writeHeld() {
 	if len(s.held.procs) > 0 {
 		s.write(s.held.at, s.held.procs, s.held.text)
 		s.held.procs = s.held.procs[:0]
@@ -151,13 +151,13 @@ func (s *story) writeHeld() {
 }
 
 // writeEvent writes a line about an event that is not the action of a process.
-func (s *story) writeEvent(mark, text string) {
+func (s *Story) writeEvent(mark, text string) {
 	s.writeHeld()
 	s.write(s.at, []byte(mark), []byte(text))
 }
 
 // write writes one line, and breaks it if it is too long.
-func (s *story) write(at sim.Time, proc, text []byte) {
+func (s *Story) write(at sim.Time, proc, text []byte) {
 	micros := at / 1000
 	s.buffer = fmt.Appendf(s.buffer[:0], "%3d.%06d  %-*s ", micros/1_000_000, micros%1_000_000, procWidth, proc)
 	for {
@@ -191,9 +191,9 @@ func breakAt(text []byte, room int) int {
 }
 
 // remark writes a line about the run as a whole.
-func (s *story) remark(f fact, format string, args ...any) {
+func (s *Story) remark(f fact, format string, args ...any) {
 	s.flush()
-	s.at, s.proc = s.watcher.run.Now(), 0
+	s.at, s.proc = s.run.Now(), 0
 	text := fmt.Sprintf(format, args...)
 	if s.record != nil {
 		s.note(0, f, text)

@@ -1,4 +1,4 @@
-package watch
+package story
 
 import (
 	"fmt"
@@ -10,7 +10,7 @@ import (
 )
 
 // operationText describes an operation of a client.
-func (s *story) operationText(open bool, id, seq uint64) string {
+func (s *Story) operationText(open bool, id, seq uint64) string {
 	if open {
 		return fmt.Sprintf("c%d#%d new session", id, seq)
 	}
@@ -18,7 +18,7 @@ func (s *story) operationText(open bool, id, seq uint64) string {
 }
 
 // show describes the content of an entry in a few words.
-func (s *story) show(e *raft.Entry) shownEntry {
+func (s *Story) show(e *raft.Entry) shownEntry {
 	shown := shownEntry{term: e.Term, members: e.Type == raft.EntryConfChange}
 	var c raft.ConfChange
 	var v statemachine.Envelope

@@ -1,16 +1,15 @@
-package watch
+package story
 
 import (
-	"slices"
-
 	"fmt"
+	"slices"
 
 	"raftsim/internal/run/kind"
 	"raftsim/raft"
 	"raftsim/sim"
 )
 
-func (s *story) messageSent(n *Server, m *raft.Message) {
+func (s *Story) MessageSent(n *Server, m *raft.Message) {
 	if s == nil {
 		return
 	}
@@ -20,43 +19,43 @@ func (s *story) messageSent(n *Server, m *raft.Message) {
 	case raft.MsgApp:
 		s.appendSent(n, m, to)
 	case raft.MsgPreVote:
-		if s.startLine(n.proc); !s.saidPreVote {
+		if s.startLine(n.Proc); !s.saidPreVote {
 			s.saidPreVote = true
-			s.addClause(n.proc, as(kind.AskedPreVotes, "term", m.Term), "asks for pre-votes in term %d", m.Term)
+			s.addClause(n.Proc, as(kind.AskedPreVotes, "term", m.Term), "asks for pre-votes in term %d", m.Term)
 		}
 	case raft.MsgSnap:
-		s.addClause(n.proc, as(kind.SentSnapshot, "peer", peer, "index", m.Index), "sends %s a piece of the snapshot up to %d", to, m.Index)
+		s.addClause(n.Proc, as(kind.SentSnapshot, "peer", peer, "index", m.Index), "sends %s a piece of the snapshot up to %d", to, m.Index)
 	case raft.MsgTimeoutNow:
-		s.addClause(n.proc, as(kind.HandedOver, "peer", peer, "term", m.Term).milestone(), "tells %s to stand for election", to)
+		s.addClause(n.Proc, as(kind.HandedOver, "peer", peer, "term", m.Term).milestone(), "tells %s to stand for election", to)
 	case raft.MsgVoteResp, raft.MsgPreVoteResp:
 		s.voteAnswered(n, m, to)
 	case raft.MsgReadIndex:
-		s.addClause(n.proc, as(kind.AskedReadIndex, "peer", peer), "asks %s for a read index", to)
+		s.addClause(n.Proc, as(kind.AskedReadIndex, "peer", peer), "asks %s for a read index", to)
 	case raft.MsgReadIndexResp:
 		if m.Reject {
-			s.addClause(n.proc, as(kind.GaveReadIndex, "peer", peer), "cannot give %s a read index", to)
+			s.addClause(n.Proc, as(kind.GaveReadIndex, "peer", peer), "cannot give %s a read index", to)
 			return
 		}
 		s.leadershipConfirmed(n)
-		s.addClause(n.proc, as(kind.GaveReadIndex, "peer", peer, "index", m.Index), "gives %s the read index %s", to, s.log(n.proc).indexText(m.Index, m.Index))
+		s.addClause(n.Proc, as(kind.GaveReadIndex, "peer", peer, "index", m.Index), "gives %s the read index %s", to, s.log(n.Proc).indexText(m.Index, m.Index))
 	case raft.MsgAppResp:
-		if m.Reject && m.Term == n.status.Term && n.status.Lead == m.To {
+		if m.Reject && m.Term == n.Status.Term && n.Status.Lead == m.To {
 			why := ""
-			if s.received[n.id-1].misfits[misfit{leader: m.To, index: m.Index}] {
+			if s.received[n.ID-1].misfits[misfit{leader: m.To, index: m.Index}] {
 				why = ": the entry before it is missing or differs"
 			}
-			s.addClause(n.proc, as(kind.RefusedAppend, "peer", peer, "term", m.Term), "refuses an append of n%d%s", m.To, why)
+			s.addClause(n.Proc, as(kind.RefusedAppend, "peer", peer, "term", m.Term), "refuses an append of n%d%s", m.To, why)
 		}
 	}
 }
 
 // appendSent gathers the receivers of the same entries, so that one clause names them all.
-func (s *story) appendSent(n *Server, m *raft.Message, to string) {
+func (s *Story) appendSent(n *Server, m *raft.Message, to string) {
 	if len(m.Entries) == 0 {
 		return
 	}
 	first, last := m.Entries[0].Index, m.Entries[len(m.Entries)-1].Index
-	s.startLine(n.proc)
+	s.startLine(n.Proc)
 	if s.stores.last > 0 || len(s.sends.to) > 0 && (first != s.sends.first || last != s.sends.last || slices.Contains(s.sends.to, to)) {
 		s.addGathered()
 	}
@@ -64,17 +63,17 @@ func (s *story) appendSent(n *Server, m *raft.Message, to string) {
 	s.sends.to = append(s.sends.to, to)
 }
 
-func (s *story) voteAnswered(n *Server, m *raft.Message, to string) {
+func (s *Story) voteAnswered(n *Server, m *raft.Message, to string) {
 	pre := m.Type == raft.MsgPreVoteResp
 	switch {
 	case !m.Reject && pre:
-		s.addClause(n.proc, aboutVote(kind.GrantedPreVote, m.To, m.Term), "grants %s a pre-vote in term %d", to, m.Term)
+		s.addClause(n.Proc, aboutVote(kind.GrantedPreVote, m.To, m.Term), "grants %s a pre-vote in term %d", to, m.Term)
 	case !m.Reject:
-		s.addClause(n.proc, aboutVote(kind.Voted, m.To, m.Term).milestone(), "votes for %s in term %d", to, m.Term)
+		s.addClause(n.Proc, aboutVote(kind.Voted, m.To, m.Term).milestone(), "votes for %s in term %d", to, m.Term)
 	case pre:
-		s.addClause(n.proc, aboutVote(kind.RefusedVote, m.To, m.Term).milestone(), "refuses %s a pre-vote%s", to, s.refusals[voteQuestion{n.proc, m.To, pre}])
+		s.addClause(n.Proc, aboutVote(kind.RefusedVote, m.To, m.Term).milestone(), "refuses %s a pre-vote%s", to, s.refusals[voteQuestion{n.Proc, m.To, pre}])
 	default:
-		s.addClause(n.proc, aboutVote(kind.RefusedVote, m.To, m.Term).milestone(), "refuses %s a vote%s", to, s.refusals[voteQuestion{n.proc, m.To, pre}])
+		s.addClause(n.Proc, aboutVote(kind.RefusedVote, m.To, m.Term).milestone(), "refuses %s a vote%s", to, s.refusals[voteQuestion{n.Proc, m.To, pre}])
 	}
 }
 
@@ -115,21 +114,21 @@ func entryName(index, term uint64) string {
 }
 
 // receiverText names the receiver of a message, and says if the message cannot arrive.
-func (s *story) receiverText(n *Server, to uint64) string {
-	other := s.watcher.server(sim.ProcID(to))
+func (s *Story) receiverText(n *Server, to uint64) string {
+	other := s.server(sim.ProcID(to))
 	switch {
 	case other == nil:
-	case s.watcher.run.Blocked(n.proc, other.proc):
+	case s.run.Blocked(n.Proc, other.Proc):
 		return fmt.Sprintf("n%d (cut off)", to)
-	case !other.host.Up():
+	case !other.Host.Up():
 		return fmt.Sprintf("n%d (down)", to)
 	}
 	return fmt.Sprintf("n%d", to)
 }
 
-// messageArrived is called before a server handles a message of another server, and messageHandled
+// MessageArrived is called before a server handles a message of another server, and MessageHandled
 // after it.
-func (s *story) messageArrived(n *Server, m *raft.Message) {
+func (s *Story) MessageArrived(n *Server, m *raft.Message) {
 	if s == nil {
 		return
 	}
@@ -137,28 +136,29 @@ func (s *story) messageArrived(n *Server, m *raft.Message) {
 	s.answered = false
 	s.asked = turn{}
 	if m.Type == raft.MsgReadIndex {
-		s.asked = turn{s.watcher.run.Now(), n.proc}
+		s.asked = turn{s.run.Now(), n.Proc}
 	}
 	if m.Type == raft.MsgVote || m.Type == raft.MsgPreVote {
-		s.refusals[voteQuestion{n.proc, m.From, m.Type == raft.MsgPreVote}] = refusalReason(n.id, &n.status, m)
+		s.refusals[voteQuestion{n.Proc, m.From, m.Type == raft.MsgPreVote}] = refusalReason(n.ID, n.Status, m)
 	}
 }
 
-func (s *story) messageHandled(n *Server, m *raft.Message) {
-	if s == nil || !n.host.Running() || n.host.Dying() || s.answered {
+// MessageHandled is told whether a write of the server is in progress.
+func (s *Story) MessageHandled(n *Server, m *raft.Message, isWriting bool) {
+	if s == nil || !n.Host.Running() || n.Host.Dying() || s.answered {
 		return
 	}
 	vote, when := "vote", ""
 	switch {
-	case m.Type == raft.MsgPreVote && len(n.writes) == 0: // otherwise the response may wait for the disk
+	case m.Type == raft.MsgPreVote && !isWriting: // otherwise the response may wait for the disk
 		vote = "pre-vote"
-	case m.Type != raft.MsgVote || m.Term <= n.host.Status().Term:
+	case m.Type != raft.MsgVote || m.Term <= n.Host.Status().Term:
 		return
 	}
-	if n.status.Role == raft.StateLeader {
-		when = fmt.Sprintf(", while it leads term %d", n.status.Term)
+	if n.Status.Role == raft.StateLeader {
+		when = fmt.Sprintf(", while it leads term %d", n.Status.Term)
 	} else if s.hearsLeader(n) {
 		when = soonAfterLeader
 	}
-	s.addClause(n.proc, aboutVote(kind.RefusedVote, m.From, m.Term).milestone(), "ignores n%d's request for a %s in term %d%s", m.From, vote, m.Term, when)
+	s.addClause(n.Proc, aboutVote(kind.RefusedVote, m.From, m.Term).milestone(), "ignores n%d's request for a %s in term %d%s", m.From, vote, m.Term, when)
 }
