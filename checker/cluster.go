@@ -233,7 +233,7 @@ func (c *Cluster) Damaged(node uint64) {
 	n.acked, n.ackedEntry = 0, 0
 }
 
-// LastIndex, CommitIndex and AppliedIndex return the last reported values of the node's current
+// LastIndex and CommitIndex return the last reported values of the node's current
 // incarnation.
 func (c *Cluster) LastIndex(node uint64) uint64 { return c.node(node).log.last() }
 

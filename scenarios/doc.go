@@ -8,9 +8,7 @@
 // explicit disturbances. A [Scenario] makes a case from a seed. A [SeedFile] holds a case as text.
 // A [Runner] runs it.
 //
-// The folders beside this package hold what a run consists of (stage, workload, world, watch,
-// ledger, register), and tools that make many runs (campaign, shrink, explain, mutants, measure,
-// simtest).
+// Package simtest makes many runs under go test, and package workload has the simulated clients.
 //
 // # Seeds
 //

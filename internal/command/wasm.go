@@ -91,10 +91,11 @@ func (w *WebAssembly) Open(r subject.Request) (*subject.Subject, error) {
 func (w *WebAssembly) check(r subject.Request) error {
 	folder := cmp.Or(w.folder, ".")
 	writesJobs := r.Command.Name() == "init" && r.Command.Flags().Arg(0) == "ci"
+	hasSubject := w.folder != "" || r.SeedFile != "" || r.Command.Name() == "report" // a store names its own
 	switch {
 	case w.bundle.Path != "":
 		return errWasmBundle
-	case w.folder == "" && r.SeedFile == "" && isFile(clusterfile.FileName):
+	case !hasSubject && isFile(clusterfile.FileName):
 		return errors.New("for the servers of cluster.toml, use simrun --cluster .; for WebAssembly, name the program with --program FOLDER")
 	case writesJobs && !hasGoFiles(folder):
 		return fmt.Errorf("the folder %s has no Go files: name the subject of the jobs with --program FOLDER", folder)

@@ -49,9 +49,9 @@
 //   - deadlines.go checks what must be true after the faults, conclude.go what remains at the end.
 //
 // Situations and counters:
-//   - situations.go lists all situations. proposals.go, elections.go and situationtracker.go
+//   - Package counters lists all situations. proposals.go, elections.go and situationtracker.go
 //     recognise them.
-//   - counts.go, routingcounts.go, optimisations.go and staleness.go have the counters.
+//   - counts.go, optimisations.go and staleness.go add to its counters.
 //
 // Output:
 //   - story.go connects package story, which turns a run into text, or into the events of a record.

@@ -48,8 +48,8 @@ func TestFaultsThatOnlyACaseNames(t *testing.T) {
 	c.ChangeOptions = often
 	c.RestartClients = often
 	c.Torn, c.Fails = often, often
-	c.Slow = contract.SlowSync{often, ms, 2 * ms}
-	c.Full = contract.DiskFull{often, 1, ms, 2 * ms}
+	c.Slow = contract.SlowSync{Chance: often, Min: ms, Max: 2 * ms}
+	c.Full = contract.DiskFull{Chance: often, Bytes: 1, Min: ms, Max: 2 * ms}
 	knobs := reflect.ValueOf(&c.Faults).Elem()
 	for i := range knobs.NumField() {
 		switch f := knobs.Field(i).Addr().Interface().(type) {

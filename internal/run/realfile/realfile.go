@@ -21,7 +21,7 @@ func ReadUpTo(path string, bytes int64) ([]byte, error) {
 
 // Publish lets write fill a temporary file beside path, and then lets name give it that path. So the file is never there in part.
 func Publish(path string, write func(io.Writer) error, name func(draft, path string) error) error {
-	draft, err := os.OpenFile(filepath.Join(filepath.Dir(path), ".simrun-"+rand.Text()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	draft, err := os.OpenFile(filepath.Join(filepath.Dir(path), ".simrun-"+rand.Text()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/run/savedtext"
 	"raftsim/sim"
 )
 
@@ -96,7 +97,7 @@ var issue = regexp.MustCompile("(?ms)^(-- +(?:case\\.toml|overrides|expect) +--.
 // The copy ends with the seed file then, because older commits do not read more.
 func (s *search) readFile() (err error) {
 	s.text, err = os.ReadFile(s.config.File)
-	s.text = issue.ReplaceAll(s.text, []byte("$1"))
+	s.text = issue.ReplaceAll([]byte(savedtext.Decode(s.text)), []byte("$1"))
 	s.file = filepath.Join(s.scratch, filepath.Base(s.config.File))
 	return err
 }

@@ -35,7 +35,7 @@ type knownIn struct {
 	scenario string
 }
 
-// Has implements world.ViolationSet.
+// Has implements contract.ViolationSet.
 func (k knownIn) Has(v checker.Violation) bool {
 	return k.team.endedAtKnown(k.scenario, &scenarios.Result{EndedEarly: true, InOrder: true, Violations: []checker.Violation{v}})
 }

@@ -16,6 +16,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/crash/fingerprint"
+	"raftsim/internal/run/recordfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 )
@@ -131,7 +132,7 @@ func WriteNotes(path string, notes scenarios.LogNotes) error {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return err
 	}
-	text, err := os.ReadFile(path)
+	text, err := recordfile.ReadSeedFile(path)
 	old := scenarios.LogNotesIn(string(text))
 	if err != nil || old == notes || old.Counts().Runs > notes.Counts().Runs {
 		return err

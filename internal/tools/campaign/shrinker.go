@@ -304,7 +304,8 @@ func writeBeside(cat *scenarios.Catalogue, found []*shrink.Result, file string, 
 	return small, res, err
 }
 
-// SearchNearby is Nearby, with the error of a search that has failed. Finding no case is not an error.
+// SearchNearby is shrink.Nearby for code that may hang or panic. It returns nil, and no error, if it has found no case within
+// the time of hang (0: no limit).
 func SearchNearby(ctx context.Context, c shrink.Config, hang time.Duration) (*shrink.Result, error) {
 	ctx, cancel := withLimit(ctx, hang)
 	defer cancel()

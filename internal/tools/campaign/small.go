@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/run/recordfile"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -127,7 +128,7 @@ func unmark(path string) error {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return err
 	}
-	text, err := os.ReadFile(path)
+	text, err := recordfile.ReadSeedFile(path)
 	before, after, marked := bytes.Cut(text, []byte(cutShortLine))
 	if err != nil || !marked {
 		return err
