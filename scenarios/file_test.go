@@ -220,7 +220,7 @@ func TestDamagedSeedFiles(t *testing.T) {
 		{"empty", "", `: not a seed file: the file is empty`},
 		{"a byte-order mark and nothing else", "\ufeff\r\n", `: not a seed file: the file is empty`},
 		{"prose", "Dear all,\nit broke.\n", `: corrupted, or not a seed file: section "case.toml" is missing`},
-		{"no text", "\x7fELF\x00\x00", `: not a seed file: it contains bytes that are not text`},
+		{"no text", "\x7fELF\x00\x00", `: not a seed file: it contains bytes that are not text (if it is one, save it as UTF-8)`},
 		{"a NUL byte in the case", replace("keys = 2", "keys = \x002"), `:28: a zero byte is not text: save the file as UTF-8`},
 		{"Latin-1 in the case", replace(`delay = "1ms"`, "delay = \"900\xb5s\""), `:38: byte 0xb5 is not UTF-8, but "µ" in Latin-1 and Windows-1252: save the file as UTF-8`},
 		{"Windows-1252 in the overrides", replace("the leader and a follower", "the leader \x96 and a follower"), `:69: byte 0x96 is not UTF-8; the file may be saved as Windows-1252: save it as UTF-8`},

@@ -123,7 +123,7 @@ func sectionMark(line string) (name string, exact bool) {
 // error names that line.
 func (p *fileParser) missing(text, name string) error {
 	if line, _ := foreignByte(text); line > 0 && len(p.text) == 0 {
-		return p.fail(0, "not a %s: it contains bytes that are not text", p.kind)
+		return p.fail(0, "not a %s: it contains bytes that are not text (if it is one, save it as UTF-8)", p.kind)
 	}
 	if strings.TrimSpace(text) == "" {
 		return p.fail(0, "not a %s: the file is empty", p.kind)

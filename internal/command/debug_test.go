@@ -24,12 +24,11 @@ func TestDebugStopsOnceAndKeepsTheSteps(t *testing.T) {
 	t.Chdir(t.TempDir())
 	command(t, cli.ExitPass, "init cluster")
 	for line, want := range map[string]string{
-		"--debug n1@1s campaign":             "run or replay",
-		"run calm --debug":                   "--debug needs a value",
-		"--debug n1 run calm":                "a process and a virtual time",
-		"--debug=n1@-1s run calm":            "a process and a virtual time",
-		"--debug n9@1s run calm":             `no process "n9"; it has n1, c1`,
-		"--program . --debug n1@1s run calm": "needs a cluster.toml",
+		"--debug n1@1s campaign":  "run or replay",
+		"run calm --debug":        "--debug needs a value",
+		"--debug n1 run calm":     "a process and a virtual time",
+		"--debug=n1@-1s run calm": "a process and a virtual time",
+		"--debug n9@1s run calm":  `no process "n9"; it has n1, c1`,
 	} {
 		command(t, cli.ExitUsage, line, want)
 	}

@@ -110,6 +110,9 @@ func TestHelpsBeginWithExamplesThatParse(t *testing.T) {
 		if !strings.HasPrefix(paragraphs[1], "Examples:\n") || len(examples) == 0 {
 			t.Errorf("%s: the help does not begin with examples:\n%s", page.command, page.text)
 		}
+		if page.isWasm {
+			os.Remove("cluster.toml") // beside it, simrun-hosted needs --program; its pages come last
+		}
 		for _, example := range examples {
 			var complaint strings.Builder
 			if code := page.run(onlyParse, example[1], io.Discard, &complaint); code != cli.ExitPass || !strings.HasPrefix(example[1], page.command) {
@@ -141,7 +144,7 @@ func TestShortHelpsFitAScreenAndLeadToAll(t *testing.T) {
 			all          []string
 		}{
 			{line: "--help", common: "\n  test ", all: commands},
-			{line: "campaign --help", common: "--cluster file", all: flags},
+			{line: "campaign --help", common: map[bool]string{false: "--cluster file", true: "--program folder"}[page.isWasm], all: flags},
 		} {
 			short := page.output(t, c.line)
 			next := regexp.MustCompile(`: simrun (.*)\n$`).FindStringSubmatch(short)
