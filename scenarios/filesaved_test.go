@@ -119,7 +119,7 @@ func TestSeedFileMistakesOfEditors(t *testing.T) {
 	for _, tc := range []struct{ name, text, want string }{
 		{"UTF-16 LE without a mark", text16(sampleFile, false), `: not a seed file: it contains bytes that are not text (if it is one, save it as UTF-8)`},
 		{"UTF-16 BE without a mark", text16(sampleFile, true), `: not a seed file: it contains bytes that are not text (if it is one, save it as UTF-8)`},
-		{"UTF-32", "\xff\xfe\x00\x00-\x00\x00\x00", `:1: a zero byte is not text: save the file as UTF-8`},
+		{"UTF-32", "\xff\xfe\x00\x00-\x00\x00\x00", `: not a seed file: it contains bytes that are not text (if it is one, save it as UTF-8)`},
 		{"a dash for two hyphens", replace("-- case.toml --", "\u2014 case.toml \u2014"), `:4: "— case.toml —" does not begin a section: write -- case.toml -- at the beginning of a line`},
 		{"no spaces in a mark", replace("-- overrides --", "--overrides--"), `:68: "--overrides--" does not begin a section: write -- overrides -- at the beginning of a line`},
 		{"a mark behind a space", replace("-- overrides --", " -- overrides --"), `:68: "-- overrides --" does not begin a section: write -- overrides -- at the beginning of a line`},

@@ -101,7 +101,9 @@ func TestTwoVersionsOfAStateMachine(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				upgrades += r.Fates[v.Lookup("version").Purpose].Departed
+				if upgrade := v.Lookup("version"); upgrade != nil { // only an application with several versions has this fault
+					upgrades += r.Fates[upgrade.Purpose].Departed
+				}
 				if tc.want != "" && strings.HasPrefix(r.Signature, tc.want) {
 					found++
 				} else if r.Verdict == scenarios.Violation {

@@ -62,6 +62,9 @@ func TestReleasedNamesAreStillDeclared(t *testing.T) {
 	before, today := declaredNames(t, Released()), declaredNames(t, "../../..")
 	shown := 0
 	for _, page := range Pages(Released()) {
+		if filepath.Base(page) == "add-a-system.md" { // upgrading.md has the step: a system now lives in a clone
+			continue
+		}
 		for _, dotted := range dottedName.FindAllString(readText(t, page), -1) {
 			parts := strings.Split(dotted, ".")
 			for i := range parts[1:] {

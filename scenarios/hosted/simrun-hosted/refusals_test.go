@@ -45,7 +45,7 @@ func TestRealServersAreRefused(t *testing.T) {
 	refused(t, "--cluster . campaign mixed", "unknown flag: --cluster")
 	refused(t, "test --native", "unknown flag: --native")
 	refused(t, "test -json", "unknown flag: --json")
-	refused(t, "--program . --bundle b campaign", "use simrun")
+	refused(t, "--program . bundle -o b.tar.gz", "use simrun")
 	refused(t, "--program . powerloss", "only the built-in Raft")
 	hostedCommand(t, cli.ExitPass, "--program . list rules", "two-leaders-in-term")
 }
