@@ -20,10 +20,10 @@ import (
 	"raftsim/scenarios/servers"
 )
 
-// run is simrun. It adds --cluster for ./cluster.toml, unless the command has its subject from elsewhere.
+// run is simrun. It adds --cluster for ./cluster.toml to the commands that name a scenario.
 func run(args []string, stdout, stderr io.Writer) int {
-	namesSubject := regexp.MustCompile(`^(--cluster.*|test|init|replay|.*\.(seed|record))$`).MatchString
-	if isFile("cluster.toml") && !slices.ContainsFunc(args, namesSubject) {
+	has := func(pattern string) bool { return slices.ContainsFunc(args, regexp.MustCompile(pattern).MatchString) }
+	if isFile("cluster.toml") && has("^(run|campaign|list)$") && !has("^--cluster") {
 		args = slices.Concat([]string{"--cluster", "."}, args)
 	}
 	return Main(args, stdout, stderr)
