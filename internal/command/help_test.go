@@ -110,8 +110,9 @@ func TestHelpsBeginWithExamplesThatParse(t *testing.T) {
 		if !strings.HasPrefix(paragraphs[1], "Examples:\n") || len(examples) == 0 {
 			t.Errorf("%s: the help does not begin with examples:\n%s", page.command, page.text)
 		}
-		if page.isWasm {
-			os.Remove("cluster.toml") // beside it, simrun-hosted needs --program; its pages come last
+		if page.isWasm { // its pages come last, and are for the folder of a program
+			os.Remove("cluster.toml")
+			must(0, os.WriteFile("main.go", nil, 0o644))
 		}
 		for _, example := range examples {
 			var complaint strings.Builder
