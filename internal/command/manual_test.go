@@ -40,6 +40,7 @@ func TestFlagsOfTheManualExist(t *testing.T) {
 	for name := range strings.FieldsSeq(flagsOfOtherPrograms) {
 		exists[name] = true
 	}
+	exists["native"] = true // upgrading.md has its step
 	var collect func(*cobra.Command)
 	collect = func(cmd *cobra.Command) {
 		cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) { exists[flag.Name] = true })
