@@ -19,7 +19,8 @@ func (s *Story) MessageSent(n *Server, m *raft.Message) {
 	case raft.MsgApp:
 		s.appendSent(n, m, to)
 	case raft.MsgPreVote:
-		if s.startLine(n.Proc); !s.saidPreVote {
+		s.startLine(n.Proc)
+		if !s.saidPreVote {
 			s.saidPreVote = true
 			s.addClause(n.Proc, as(kind.AskedPreVotes, "term", m.Term), "asks for pre-votes in term %d", m.Term)
 		}

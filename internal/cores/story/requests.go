@@ -53,7 +53,8 @@ func (s *Story) ReadConfirmed(n *Server, id, seq uint64) {
 func (s *Story) justAsked(n *Server) bool { return s.asked == turn{s.run.Now(), n.Proc} }
 
 func (s *Story) leadershipConfirmed(n *Server) {
-	if s.startLine(n.Proc); !s.saidLeads {
+	s.startLine(n.Proc)
+	if !s.saidLeads {
 		s.saidLeads = true
 		confirmed := as(kind.ConfirmedRead, "term", n.Status.Term)
 		switch last := s.justReceived(n); {

@@ -109,7 +109,7 @@ func (s *Story) AddServer(n *Server) {
 	}
 }
 
-// server returns nil if the process is no server.
+// server returns nil if the process is not a server.
 func (s *Story) server(proc sim.ProcID) *Server {
 	if proc < 1 || int(proc) > len(s.servers) {
 		return nil
