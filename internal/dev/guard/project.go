@@ -232,6 +232,8 @@ var table = []room{
 	{name: "internal/servers/nemesis", floor: 6, below: 5, imports: []string{
 		"internal/servers/clusterfile", "internal/servers/workload", "internal/engine/linux/...", "internal/engine/native", "scenarios",
 	}},
+	{name: "internal/servers/journal", floor: 6, below: 5, imports: []string{"internal/engine/build", "internal/engine/linux/...", "internal/engine/native", "internal/run/origin"}},
+	{name: "internal/servers/output", floor: 6, below: 5, imports: []string{"internal/crash/...", "internal/engine/native", "internal/servers/journal", "internal/servers/requests"}},
 	{name: "internal/servers/defects", floor: 6, imports: []string{"checker", "internal/check/names", "internal/engine/build", "internal/engine/program"}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{"internal/servers/...", "internal/crash/...", "internal/bundle", "internal/store/plaindata"}},
 	{name: "internal/gotest", floor: 6, below: 6, imports: []string{"internal/crash/...", "internal/bundle"}},

@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/output"
 )
 
 // watchGoroutines is watchThreads for a server in Go. The kernel does not see a goroutine take other work from a channel, so its pause is short.
@@ -24,11 +25,11 @@ func (n *node) watchGoroutines(l *life, c *native.Config) {
 	c.Threads = l.reactions
 	c.Output = func(b []byte) {
 		l.reactions.noteWriteInGo("", b)
-		n.written(l, b)
+		l.output.Written(b)
 	}
 	c.FileWritten = func(name string, b []byte) {
 		l.reactions.noteWriteInGo(name, b)
-		n.fileWritten(l, name, b)
+		l.output.FileWritten(name, b)
 	}
 }
 
@@ -37,7 +38,7 @@ func (ts *threads) noteWriteInGo(file string, text []byte) {
 		return
 	}
 	ts.noteWrite(file, text)
-	if ts.now() < ts.current().reactsUntil && len(ts.logged) < outputKept {
+	if ts.now() < ts.current().reactsUntil && len(ts.logged) < output.Kept {
 		ts.logged = append(ts.logged, text...)
 	}
 }
@@ -64,8 +65,8 @@ func (ts *threads) GetsDiskError(id int64) {
 
 // noteWrite takes a write of the current thread to a file, or with "" to its output.
 func (ts *threads) noteWrite(file string, text []byte) {
-	t, b := ts.current(), burst{file: file, text: text}
-	isLog := bytes.IndexByte(text, 0) < 0 && b.isInLog()
+	t := ts.current()
+	isLog := bytes.IndexByte(text, 0) < 0 && output.IsLog(file, text)
 	if !isLog {
 		t.reactsUntil = 0
 	} else if ts.now() < t.reactsUntil {

@@ -12,7 +12,7 @@ import (
 func (n *node) errorOfClient(exit native.Exit) error {
 	const mostLines = 20
 	text := "the client ended with " + howOf(exit) + ", so the run says nothing about the servers."
-	if output := strings.TrimRight(string(n.life.output.tail), "\n"); output != "" {
+	if output := strings.TrimRight(n.life.output.Tail(), "\n"); output != "" {
 		text += " Its last lines are:"
 		lines := strings.Split(output, "\n")
 		for _, line := range lines[max(0, len(lines)-mostLines):] {

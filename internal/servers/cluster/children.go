@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"raftsim/internal/crash/dump"
-	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
@@ -29,9 +28,8 @@ const (
 
 // children is a part of each life.
 type children struct {
-	waiting     []sim.Disturbance          // faults that have found no child; N counts down with the turns of the next ones
-	sparedUntil sim.Time                   // no fault ends the server until then; see killsCaller
-	output      map[*native.Process][]byte // the last bytes of each living one
+	waiting     []sim.Disturbance // faults that have found no child; N counts down with the turns of the next ones
+	sparedUntil sim.Time          // no fault ends the server until then; see killsCaller
 	lost        lostChild
 }
 
@@ -131,7 +129,7 @@ func (n *node) childEnds(child *native.Process) {
 	if !n.up() || n.Death != stage.Alive {
 		return
 	}
-	defer delete(n.life.children.output, child)
+	defer n.life.output.ForgetChild(child)
 	defer n.followChildEnd(child)
 	if !child.HasCrashed() {
 		if e := w.stage.Events; e != nil {
@@ -140,9 +138,9 @@ func (n *node) childEnds(child *native.Process) {
 		return
 	}
 	n.life.trouble.note(n)
-	n.endLine()
+	n.life.output.EndLine()
 	e := n.ending(child, child.Exit())
-	n.life.output.forgetCrash()
+	n.life.output.ForgetCrash()
 	reason, _, _ := strings.Cut(e.reason, "\n")
 	if exemption, excused := n.exemption(e); excused {
 		w.stage.Exempt(exemption)
@@ -160,47 +158,12 @@ func (n *node) childEnds(child *native.Process) {
 	n.findCrash(e)
 }
 
-// keepOutput notes what a child writes. The lines of other processes must not name its crash.
-func (l *life) keepOutput(b []byte) {
-	if l.process == nil || !l.process.Acting().IsChild() {
-		return
-	}
-	if l.children.output == nil {
-		l.children.output = map[*native.Process][]byte{}
-	}
-	child := l.process.Acting()
-	text := append(l.children.output[child], b...)
-	l.children.output[child] = text[max(0, len(text)-outputKept):]
-}
-
-// outputOf returns the last output of a child, or for the first process that of all.
-func (n *node) outputOf(p *native.Process) string {
-	if p.IsChild() {
-		return logs.WithoutColours(string(n.life.children.output[p]))
-	}
-	return n.lastOutput()
-}
-
-// forgetCrash keeps the last words of a child from naming a later end. The output must have no open line.
-func (o *output) forgetCrash() {
-	o.tail, o.lost, o.unjudged = nil, "", 0
-	o.crashing, o.dumping = false, false
-}
-
 // adviceOnDaemon returns a line for a server that has ended without an error while its children ran, or "".
 func (n *node) adviceOnDaemon(exit native.Exit) string {
 	if exit != (native.Exit{}) || !n.life.process.LeftChildren() {
 		return ""
 	}
 	return "its children have ended with it, as in a container: keep the server in the foreground, and let a start script end with exec\n"
-}
-
-// writer returns the name of the child that has the turn, with a colon, or "" for the first process.
-func (l *life) writer() string {
-	if l.process == nil || !l.process.Acting().IsChild() {
-		return ""
-	}
-	return l.process.Acting().Name() + ": "
 }
 
 // stacks returns those of the first process in which a thread waits for a lock, or else those of the first process.

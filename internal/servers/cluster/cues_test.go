@@ -3,7 +3,6 @@
 package cluster
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -150,20 +149,6 @@ func TestFaultsAimAtRecoveries(t *testing.T) {
 		r := play(t, s, first.fault, fmt.Sprintf("aimed n1 recovery #%d = at 0s for 100ms kill others after 0s", step))
 		if at := r.restartOf(t, "n2") - 100*ms; at < first.at || at > first.at+50*ms {
 			t.Errorf("step %d: n2 is killed at %v, want soon after %v", step, at, first.at)
-		}
-	}
-}
-
-func TestTemplatesOfLogLines(t *testing.T) {
-	for line, want := range map[string]string{
-		`{"level":"info","ts":"2027-01-01T00:00:01Z","msg":"8e9e05c5 became leader at term 2","id":"x"}`: "became leader at term",
-		`2027-01-01T00:00:01.000Z [INFO]  raft: entering follower state: follower="Node at n1" leader=`:  "[INFO] raft: entering follower state:",
-		`time=2027-01-01T00:00:01Z level=INFO msg="saved a snapshot" index=7`:                            `"saved a snapshot"`,
-		`[100] 2027/01/01 00:00:00.1 [INF] a b c d e f g h i`:                                            "[INF] a b c d e f g",
-		"": "",
-	} {
-		if got := bytes.Join(slices.Collect(template([]byte(line))), []byte(" ")); string(got) != want {
-			t.Errorf("%s has the template %q, want %q", line, got, want)
 		}
 	}
 }

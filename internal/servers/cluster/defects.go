@@ -22,11 +22,7 @@ func (w *world) pointToDefects(o *contract.Outcome) {
 				f.Ran = append(f.Ran, n.raft.ranIn(0, v.Step)...)
 			}
 		}
-		for _, l := range w.traces.lines {
-			if l.step <= v.Step {
-				f.Logged = append(f.Logged, l.template)
-			}
-		}
+		f.Logged = w.logged.TemplatesUntil(v.Step)
 		if hint := f.Hint(); hint != "" {
 			v.Limitations += hint + "\n"
 		}

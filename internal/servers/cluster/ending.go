@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/servers/output"
 )
 
 // ending is how a program has ended by itself.
@@ -44,7 +45,7 @@ func (n *node) ending(p *native.Process, exit native.Exit) ending {
 	fault := p.HandledFault()
 	e := n.endingByFault(p, exit, fault)
 	e.ender = p.Ender()
-	if message := n.life.output.beforeAbort; message != nil && !p.IsChild() && cmp.Or(fault.Signal, exit.Signal) == native.SIGABRT {
+	if message := n.life.output.BeforeAbort(); message != nil && !p.IsChild() && cmp.Or(fault.Signal, exit.Signal) == native.SIGABRT {
 		e.addMessage(message)
 	}
 	return e
@@ -68,7 +69,7 @@ func (n *node) endingByFault(p *native.Process, exit native.Exit, fault native.F
 	if crash == nil || isNamedAbort {
 		return byOutput
 	}
-	e := foreignCrash(exit, crash.WithLog(n.outputOf(p), n.ageOfLine, n.world.file.Timeout))
+	e := foreignCrash(exit, crash.WithLog(n.life.output.Of(p), n.life.output.Age, n.world.file.Timeout))
 	e.bySignal = true
 	if fault.Signal == native.SIGABRT {
 		e.addAbort(p.Abort())
@@ -80,12 +81,10 @@ func (n *node) endingByFault(p *native.Process, exit native.Exit, fault native.F
 	return e
 }
 
-func (n *node) lastOutput() string { return n.life.output.lost + string(n.life.output.tail) }
-
 func (n *node) endingByOutput(p *native.Process, exit native.Exit) ending {
-	output, timeout := n.outputOf(p), n.world.file.Timeout
+	output, timeout := n.life.output.Of(p), n.world.file.Timeout
 	if p.HasC() {
-		if crash := logs.SignalCrash(int(exit.Signal), output, n.ageOfLine, timeout); crash != nil {
+		if crash := logs.SignalCrash(int(exit.Signal), output, n.life.output.Age, timeout); crash != nil {
 			e := foreignCrash(exit, crash)
 			e.bySignal = true
 			e.addAbort(p.Abort())
@@ -93,13 +92,13 @@ func (n *node) endingByOutput(p *native.Process, exit native.Exit) ending {
 		}
 	}
 	if n.isBinary() {
-		return endingOfBinary(exit, output, n.ageOfLine, timeout)
+		return endingOfBinary(exit, output, n.life.output.Age, timeout)
 	}
-	byWords := endingOf(exit, output, n.ageOfLine, timeout)
+	byWords := endingOf(exit, output, n.life.output.Age, timeout)
 	if byWords.panic == nil || p.ExitStack() == nil || n.life.recovery.hasHappened {
 		return byWords
 	}
-	e := plainExit(howOf(exit), output, n.ageOfLine, timeout) // it has called os.Exit, whatever its log says
+	e := plainExit(howOf(exit), output, n.life.output.Age, timeout) // it has called os.Exit, whatever its log says
 	e.earlierMark, e.formerMark = byWords.mark, byWords.formerMark
 	return e
 }
@@ -248,14 +247,14 @@ func gaveUpWith(line string) ending {
 
 // formerMark returns the mark that commit 42a42530 has made of a line.
 func formerMark(prefix, line string) string {
-	text, _ := readable(line)
+	text, _ := output.Readable(line)
 	text, _, _ = strings.Cut(text, " stacktrace=")
 	return dump.Mark(prefix + text)
 }
 
 // briefly returns a line of a log for the text of a violation, without its stack.
 func briefly(line string) string {
-	text, _ := readable(line)
+	text, _ := output.Readable(line)
 	for _, start := range []string{" stacktrace=", " stack=", "\ngoroutine ", `\ngoroutine `} {
 		text, _, _ = strings.Cut(text, start)
 	}

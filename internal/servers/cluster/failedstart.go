@@ -47,7 +47,7 @@ func (n *node) explainStart(e *ending, how string) {
 	e.note += n.lastLines("\n") + "\n"
 	stack := n.life.process.ExitStack()
 	isByLogger := stack != nil && slices.ContainsFunc(stack.Functions(), func(name string) bool { return strings.Contains(name, ".Fatal") })
-	if e.panic != nil || n.life.gaveUp != "" || isByLogger {
+	if e.panic != nil || n.life.output.GaveUp() != "" || isByLogger {
 		return
 	}
 	if reason := logs.ReasonOfStart(n.entriesOf(n.startLog.last), n.entriesOf(n.startLog.successful), e.cause); reason != nil {

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/checker"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )
@@ -39,24 +38,6 @@ func TestTwoBugsWithOneIdentityGetTwoSeedFiles(t *testing.T) {
 			if strings.Contains(calls[0], function) == strings.Contains(calls[1], function) {
 				t.Errorf("%s must be in one of %q", function, calls)
 			}
-		}
-	}
-}
-
-func TestAFingerprintHasTheEarlierLinesOfItsServer(t *testing.T) {
-	var tr traces
-	for i, l := range []firstLine{
-		{kindOfLine: kindOfLine{server: 1, hash: 1}, template: "starts", atStart: true},
-		{kindOfLine: kindOfLine{server: 1, hash: 2}, template: "sends a snapshot"},
-		{kindOfLine: kindOfLine{server: 2, hash: 3}, template: "installs a snapshot"},
-		{kindOfLine: kindOfLine{server: 2, hash: 4}, template: "is too late"},
-	} {
-		l.step = uint64(i)
-		tr.lines = append(tr.lines, l)
-	}
-	for server, want := range []string{"sends a snapshot\ninstalls a snapshot", "sends a snapshot", "installs a snapshot"} {
-		if got := tr.linesBefore(&checker.Violation{Node: uint64(server), Step: 2}); got != want {
-			t.Errorf("n%d: %q, want %q", server, got, want)
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/output"
 	"raftsim/sim"
 )
 
@@ -47,11 +48,11 @@ func (n *node) runAlone(s *clusterfile.Step) error {
 	w, seed := n.world, fnv.New64a()
 	fmt.Fprintln(seed, n.Proc, n.disks, slices.Index(w.file.Steps, s))
 	n.noteSetup(s)
-	var output printed
+	var printed output.Printed
 	var unkept error
 	alone := native.Alone{
 		Seed: seed.Sum64(), Args: n.expandAll(s.Args), Env: n.withUsualEnv(n.envOfStep(s)), Hostname: stage.NameOf(n.Proc), Date: w.file.Date,
-		Limit: s.Timeout, Patience: w.system.patience, Output: &output, ErrorOutput: output.addError, RevisedSockets: w.switches.RevisedSockets,
+		Limit: s.Timeout, Patience: w.system.patience, Output: &printed, ErrorOutput: printed.AddError, RevisedSockets: w.switches.RevisedSockets,
 		EvenPorts: w.switches.EvenPorts, AIO: w.switches.AIO, ExactSyncs: w.switches.ExactSyncs,
 		Capabilities: w.switches.Capabilities, ReservesMuch: w.switches.ReservesMuch, CopiesStrings: w.switches.CopiesStrings,
 		IgnoresCalls: !w.switches.RefusesCalls,
@@ -77,22 +78,22 @@ func (n *node) runAlone(s *clusterfile.Step) error {
 		return err
 	case exit.Err != nil:
 		return exit.Err
-	case !s.Accepts(exit, output.String()):
-		failure := strconv.Quote(failureOfCommand(exit, output.String()))
+	case !s.Accepts(exit, printed.String()):
+		failure := strconv.Quote(failureOfCommand(exit, printed.String()))
 		return errors.New(strings.Join(nonEmpty(failure, w.system.startAdvice(binary)), ". "))
 	case unkept != nil:
 		return unkept
 	case isKept:
-		w.programs.firstDisks.Store(slot, firstDisk{inputs: inputs, made: n.made, output: output})
+		w.programs.firstDisks.Store(slot, firstDisk{inputs: inputs, made: n.made, output: printed})
 	}
-	return w.capture(s, n.Proc, &output)
+	return w.capture(s, n.Proc, &printed)
 }
 
 // firstDisk is the last result of such a command. The seed of the run has no part in it, so later runs can use it.
 type firstDisk struct {
 	inputs [sha256.Size]byte
 	made   []system.File
-	output printed
+	output output.Printed
 }
 
 type firstDiskSlot struct {

@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/output"
 	"raftsim/sim"
 )
 
@@ -199,7 +200,7 @@ func (m meanwhile) words(server sim.ProcID) string {
 	}
 	var lines []string
 	for _, line := range m.lines {
-		text, _ := readable(line)
+		text, _ := output.Readable(line)
 		lines = append(lines, fmt.Sprintf("%.120q", text))
 	}
 	if lines != nil {

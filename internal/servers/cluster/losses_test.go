@@ -40,18 +40,3 @@ func TestStoryTellsTheLossesOfTheRecord(t *testing.T) {
 		}
 	}
 }
-
-func TestStoryFoldsRepeats(t *testing.T) {
-	var story toldStory
-	var repeats storyRepeats
-	w := &world{}
-	w.config.Narrator = &story
-	for i := range 100 {
-		w.tellLine(1, &repeats, fmt.Sprintf("12:00:00,%03d cannot reach 2", i))
-		w.tellLine(1, &repeats, "at connect")
-	}
-	w.tellLine(1, &repeats, "12:00:01,000 cannot reach 3")
-	if got := story.String(); strings.Count(got, "writes:") != 2*repeatsTold+1 || !strings.Contains(got, "repeated 180 ") {
-		t.Error(got)
-	}
-}

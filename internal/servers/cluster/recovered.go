@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
@@ -45,8 +44,8 @@ func (n *node) judgeRecovered(end *ending) {
 		return
 	}
 	w, crashed := n.world, end != nil && end.panic != nil
-	panics, unclear := n.life.output.recovered(crashed)
-	inFiles, unclearInFiles := n.life.textFiles.recovered(end != nil || n.Death != stage.Alive)
+	panics, unclear := n.life.output.Recovered(crashed)
+	inFiles, unclearInFiles := n.life.output.RecoveredInFiles(end != nil || n.Death != stage.Alive)
 	now := w.stage.Kernel.Now()
 	n.takeRecovered()
 	if !n.life.recovery.hasHappened && !w.programs.runtime1 { // the first runtime does not tell
@@ -122,30 +121,4 @@ func (n *node) doubtPanic(p logs.Panic) {
 	}
 	n.world.doubt = fmt.Sprintf("%s recovered a panic, and wrote %.200q. "+
 		"If it does so on purpose, add may_recover = [%q] to [[server]]", stage.NameOf(n.Proc), briefly(p.Text), p.Declaration())
-}
-
-// fresh returns the whole lines that are new since the last takeFresh.
-func (o *output) fresh() []byte {
-	return o.tail[max(0, len(o.tail)-o.unjudged) : len(o.tail)-min(o.open, o.unjudged)]
-}
-
-func (o *output) takeFresh() []byte {
-	fresh := o.fresh()
-	o.unjudged = min(o.open, o.unjudged)
-	return fresh
-}
-
-// recovered returns the recovered panics in the lines that are new since the last call. crashed says that the output ends with a crash.
-func (o *output) recovered(crashed bool) (panics, unclear []logs.Panic) {
-	fresh := o.takeFresh()
-	if !logs.MayHavePanic(fresh) {
-		return nil, nil
-	}
-	text := string(fresh)
-	if message, _, found := dump.PanicOf(text); crashed && found {
-		text = text[:strings.LastIndex(text, message)]
-	} else if crashed {
-		return nil, nil // all of it is stacks
-	}
-	return logs.Recovered(text)
 }

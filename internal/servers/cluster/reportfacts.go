@@ -4,15 +4,15 @@ package cluster
 
 import (
 	"cmp"
-	"debug/buildinfo"
 	"slices"
-	"strings"
 
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/machinecopy"
+	"raftsim/internal/run/origin"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/journal"
 	"raftsim/internal/servers/requests"
 	"raftsim/sim"
 )
@@ -36,32 +36,11 @@ func (n *node) versionsOf(b *native.Binary) []string {
 	if n.role.Requests != nil {
 		return nil
 	}
-	info, err := buildinfo.ReadFile(b.Path)
-	if b.Binary != "" || err != nil {
-		return nonEmpty(b.Binary, cmp.Or(b.Version, "version unknown"))
+	var from origin.Origin
+	if n.role == n.world.file.UnderTest()[0] && n.source() == 0 {
+		from = n.world.system.origin
 	}
-	all := []string{info.Path}
-	origin := n.world.system.origin
-	switch {
-	case b.Version != "":
-		all = append(all, b.Module+" "+b.Version)
-	case n.role != n.world.file.UnderTest()[0] || n.source() > 0 || origin.Commit == "":
-		all = append(all, "local source")
-	case origin.Changed:
-		all = append(all, "commit "+origin.Commit+" with changes")
-	default:
-		all = append(all, "commit "+origin.Commit)
-	}
-	for _, library := range b.Raft {
-		all = append(all, strings.TrimSpace(library.Path+" "+library.Version))
-	}
-	for _, tag := range n.role.Builds[n.source()].Tags {
-		all = append(all, "tag "+tag)
-	}
-	if n.role.Builds[n.source()].Race {
-		all = append(all, "-race")
-	}
-	return append(slices.Compact(all), info.GoVersion)
+	return journal.Versions(b, n.role.Builds[n.source()], from)
 }
 
 // noteRequest is a workload.Config.Sends.

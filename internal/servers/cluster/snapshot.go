@@ -12,8 +12,7 @@ func (w *world) copyServers() (all []machinecopy.Machine) {
 	for _, n := range w.servers() {
 		m := machinecopy.Machine{Name: stage.NameOf(n.Proc), Status: "is down", Files: n.copyFiles()}
 		if n.up() {
-			o := &n.life.output
-			m.Status, m.Goroutines, m.OpenLine = "runs", n.life.copyStacks(), string(o.tail[len(o.tail)-o.open:])
+			m.Status, m.Goroutines, m.OpenLine = "runs", n.life.copyStacks(), n.life.output.OpenLine()
 			if n.held > 0 || n.Paused() {
 				m.Status = "is paused"
 			}

@@ -19,6 +19,7 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/output"
 	"raftsim/internal/servers/requests"
 	"raftsim/sim"
 )
@@ -52,7 +53,7 @@ type attempt struct {
 	server *node
 	life   uint64 // of the server
 	early  bool   // it has begun before the faults ended
-	output printed
+	output output.Printed
 }
 
 // doubt says how sure it is that a failed attempt has had no effect.
@@ -180,7 +181,7 @@ func (w *world) startAttempt() {
 	if step.Client == nil { // a command may run the code of the servers
 		c.Written = w.written
 	}
-	c.Output, c.ErrorOutput = func(b []byte) { _, _ = a.output.Write(b) }, a.output.addError
+	c.Output, c.ErrorOutput = func(b []byte) { _, _ = a.output.Write(b) }, a.output.AddError
 	if step.Client != nil {
 		m.installStep(step, server)
 	} else {
@@ -288,16 +289,16 @@ func (w *world) nameOf(s *clusterfile.Step) string {
 }
 
 // capture keeps the values of a step, or returns which one its output lacks.
-func (w *world) capture(s *clusterfile.Step, server sim.ProcID, output *printed) error {
+func (w *world) capture(s *clusterfile.Step, server sim.ProcID, printed *output.Printed) error {
 	all := map[clusterfile.Capture]string{}
 	maps.Copy(all, w.steps.captured)
 	if s.When == clusterfile.Once {
 		server = 0
 	}
 	for _, c := range s.Capture {
-		value, found := output.field(c.Value)
+		value, found := printed.Field(c.Value)
 		if !found {
-			return fmt.Errorf("the key capture needs a value in the field %s, but the answer is %s", c.Value, output)
+			return fmt.Errorf("the key capture needs a value in the field %s, but the answer is %s", c.Value, printed)
 		}
 		all[clusterfile.Capture{Server: server, Name: c.Key}] = value
 	}

@@ -6,7 +6,6 @@ package cluster
 import (
 	"bytes"
 	"fmt"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/output"
 )
 
 // threads is the native.ThreadWatcher of a life. Its times are those of diskTrouble.now.
@@ -63,11 +63,11 @@ func (n *node) watchThreads(l *life, c *native.Config) {
 	c.Threads, l.reactions = l.threads, l.threads
 	c.Output = func(b []byte) {
 		l.threads.written("", b)
-		n.written(l, b)
+		l.output.Written(b)
 	}
 	c.FileWritten = func(name string, b []byte) {
 		l.threads.written(name, b)
-		n.fileWritten(l, name, b)
+		l.output.FileWritten(name, b)
 	}
 }
 
@@ -115,13 +115,13 @@ func (ts *threads) written(file string, text []byte) {
 		ts.bursts = append(ts.bursts, b)
 	}
 	b.text, b.last = append(b.text, text...), now
-	if now < ts.errorUntil && len(t.sinceError) < outputKept && b.isInLog() {
+	if now < ts.errorUntil && len(t.sinceError) < output.Kept && output.IsLog(file, b.text) {
 		t.sinceError = append(t.sinceError, text...)
 	}
 }
 
 func (b *burst) goesOnWith(text []byte, now int64) bool {
-	if b.text == nil || len(b.text) > outputKept {
+	if b.text == nil || len(b.text) > output.Kept {
 		return false
 	}
 	isInEntry := b.text[len(b.text)-1] != '\n' || text[0] == ' ' || text[0] == '\t'
@@ -176,7 +176,7 @@ func (n *node) mayWriteTrace() bool {
 		return false
 	}
 	if l.threads.traceUntil == 0 {
-		if _, excused := n.exemption(gaveUpWith(l.gaveUp)); !excused {
+		if _, excused := n.exemption(gaveUpWith(l.output.GaveUp())); !excused {
 			return false
 		}
 		l.threads.traceUntil = l.trouble.now(n) + burstGap
@@ -195,11 +195,6 @@ func (b *burst) mayBeFor(t *thread, timeout int64) bool {
 	isNear := b.first-timeout <= t.end && t.end <= b.last+burstGap
 	bothLogForThemselves := t.lastBursts[b.file] != nil && b.writer.socketCalls > 0
 	return isNear && !bothLogForThemselves
-}
-
-func (b *burst) isInLog() bool {
-	hasEntries := !dataName.MatchString(path.Base(b.file)) || timeOfDay.Match(b.text)
-	return b.file == "" || logName.MatchString(b.file) && hasEntries
 }
 
 // undeclared has what may_recover lacks in a run. One message has it all, so that one edit is enough.

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/output"
 )
 
 // suspectText is a part of a log that may have an uncaught exception. It waits for a timeout, because a runtime writes
@@ -23,18 +24,10 @@ type suspectText struct {
 // checkUncaught is judgeRecovered for code that is not Go. An exception that ends only a thread counts like a recovered panic.
 func (n *node) checkUncaught(end *ending) {
 	l, isOver := n.life, end != nil || n.Death != stage.Alive || n.world.stopped
-	ofOutput, ofFile := (*output).takeFresh, (*textFile).takeFresh
-	if !n.isBinary() { // the check for panics of Go takes the text afterwards
-		ofOutput, ofFile = (*output).fresh, (*textFile).fresh
-	}
-	n.collectSuspect("", ofOutput(&l.output))
-	for i := range l.textFiles {
-		n.collectSuspect(l.textFiles[i].name, ofFile(&l.textFiles[i], isOver))
-	}
-	l.textFiles.dropRead()
+	l.output.Fresh(isOver, !n.isBinary(), n.collectSuspect) // the check for panics of Go takes the text afterwards
 	waiting := l.recovery.suspects[:0]
 	for _, s := range l.recovery.suspects {
-		if !isOver && len(s.text) < outputKept && (s.grew || l.trouble.now(n) < s.due) {
+		if !isOver && len(s.text) < output.Kept && (s.grew || l.trouble.now(n) < s.due) {
 			s.grew = false
 			waiting = append(waiting, s)
 			continue

@@ -1,4 +1,4 @@
-package cluster
+package output
 
 import (
 	"bytes"
@@ -16,12 +16,6 @@ type logFile struct {
 
 // logFiles has the files of a process by their names. One that is not a log is nil.
 type logFiles map[string]*logFile
-
-// fileWritten is a native.Config.FileWritten.
-func (n *node) fileWritten(l *life, name string, b []byte) {
-	l.textFiles.written(name, b)
-	l.logFiles.written(name, b, func(line []byte) { n.showLine(l, name, line) })
-}
 
 // written passes on each line that a write adds to a log.
 func (all logFiles) written(name string, b []byte, show func(line []byte)) {

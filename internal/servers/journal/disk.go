@@ -1,4 +1,4 @@
-package cluster
+package journal
 
 import (
 	"bytes"
@@ -22,9 +22,11 @@ func (e *lossEvent) add(clause string, values ...any) {
 	e.values = append(e.values, values...)
 }
 
-// noteLoss puts a loss of the disk into the story and the record.
-func (n *node) noteLoss(l disk.Loss) {
-	w := n.world
+// These are the texts of the errors that a disk injects.
+const TextOfENOSPC, TextOfEIO = "no space left on device", "input/output error"
+
+// NoteLoss puts a loss of the disk into the story and the record. keys and values are the writes that only the lost bytes held.
+func (m *Machine) NoteLoss(l disk.Loss, keys, values []string) {
 	var e lossEvent
 	if l.Cause == disk.ByWipe {
 		e.add(l.Text, "files", l.Files, "bytes", l.Had, "mark", 1)
@@ -50,37 +52,36 @@ func (n *node) noteLoss(l disk.Loss) {
 			e.add("it had only zeros")
 		}
 	}
-	e.addWrites(w.workload.WritesOnlyIn(l.Before, l.After))
+	e.addWrites(keys, values)
 	text := strings.Join(e.clauses, "; ")
 	switch l.Cause {
 	case disk.ByWipe:
-		w.note(n.Proc, kind.DiskWiped, text, e.values...)
+		m.Note(kind.DiskWiped, text, e.values...)
 	case disk.ByCorruption:
-		w.note(n.Proc, kind.DiskCorrupted, text, e.values...)
+		m.Note(kind.DiskCorrupted, text, e.values...)
 	default:
-		w.noteLostFile(l)
-		w.tell(n.Proc, "%s", text)
-		if events := w.stage.Events; events != nil {
-			events.AddEffect(n.LastEnd, n.Proc, kind.DiskLoss, text, e.values...)
+		m.journal.Tell(m.machine.Proc, "%s", text)
+		if events := m.journal.run.Events; events != nil {
+			events.AddEffect(m.machine.LastEnd, m.machine.Proc, kind.DiskLoss, text, e.values...)
 		}
 	}
 }
 
-// noteFailedSync follows the fault, which only has the number of the sync.
-func (n *node) noteFailedSync(file string) {
-	n.world.note(n.Proc, kind.Told, "fails to sync "+file, "unsynced", file, "mark", -1)
+// NoteFailedSync follows the fault, which only has the number of the sync.
+func (m *Machine) NoteFailedSync(file string) {
+	m.Note(kind.Told, "fails to sync "+file, "unsynced", file, "mark", -1)
 }
 
-// noteDiskError is native.Config.DiskError.
-func (n *node) noteDiskError(call, path string, errno linux.Errno) {
-	text, meaning := call, textOfEIO
+// NoteDiskError is native.Config.DiskError.
+func (m *Machine) NoteDiskError(call, path string, errno linux.Errno) {
+	text, meaning := call, TextOfEIO
 	if path != "" {
 		text += " of " + sim.Printable(path)
 	}
 	if errno == linux.ENOSPC {
-		meaning = textOfENOSPC
+		meaning = TextOfENOSPC
 	}
-	n.world.note(n.Proc, kind.Told, fmt.Sprintf("gets an injected disk error from %s: %s", text, meaning), "call", call, "path", path, "error", meaning, "mark", 1)
+	m.Note(kind.Told, fmt.Sprintf("gets an injected disk error from %s: %s", text, meaning), "call", call, "path", path, "error", meaning, "mark", 1)
 }
 
 func (e *lossEvent) addTimes(t disk.Times) {
@@ -123,10 +124,4 @@ func (e *lossEvent) addWrites(keys, values []string) {
 		text += fmt.Sprintf(" and %d more", earlier)
 	}
 	e.add(text, "holds", values, "keys", keys)
-}
-
-// storyTime returns a time in seconds, as the lines of a story begin with it.
-func storyTime(t sim.Time) string {
-	micros := t / 1000
-	return fmt.Sprintf("%d.%06d", micros/1_000_000, micros%1_000_000)
 }

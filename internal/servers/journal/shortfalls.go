@@ -1,4 +1,4 @@
-package cluster
+package journal
 
 // This file puts blocked writes and short reads into the record of a run.
 
@@ -11,24 +11,24 @@ import (
 	"raftsim/internal/run/stage"
 )
 
-// shortfalls returns the sockets.Config.Shortfalls of a machine.
-func (n *node) shortfalls() sockets.ShortfallListener {
-	if w := n.world; w.stage.Events == nil && w.config.Narrator == nil {
+// Shortfalls returns the sockets.Config.Shortfalls of a machine.
+func (m *Machine) Shortfalls() sockets.ShortfallListener {
+	if !m.journal.HasReader() {
 		return nil
 	}
-	return n
+	return m
 }
 
 // BlockedWrite implements sockets.ShortfallListener.
-func (n *node) BlockedWrite(s sockets.Shortfall) {
+func (m *Machine) BlockedWrite(s sockets.Shortfall) {
 	text := fmt.Sprintf("has a blocked write to %s (port %d): the send buffer of %d bytes is full, and takes %d of %s",
 		stage.NameOf(s.Peer), s.Port, s.Buffer, s.Moved, sentences.Counted(s.Asked, "byte"))
-	n.world.note(n.Proc, kind.BlockedWrite, text, "to", s.Peer, "asked", s.Asked, "moved", s.Moved)
+	m.Note(kind.BlockedWrite, text, "to", s.Peer, "asked", s.Asked, "moved", s.Moved)
 }
 
 // ShortRead implements sockets.ShortfallListener.
-func (n *node) ShortRead(s sockets.Shortfall) {
+func (m *Machine) ShortRead(s sockets.Shortfall) {
 	text := fmt.Sprintf("has a short read from %s (port %d): it gets only %s, because the rest of that write has not arrived",
 		stage.NameOf(s.Peer), s.Port, sentences.Counted(s.Moved, "byte"))
-	n.world.note(n.Proc, kind.ShortRead, text, "from", s.Peer, "moved", s.Moved)
+	m.Note(kind.ShortRead, text, "from", s.Peer, "moved", s.Moved)
 }

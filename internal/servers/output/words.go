@@ -1,4 +1,4 @@
-package cluster
+package output
 
 import (
 	"bytes"
@@ -6,14 +6,12 @@ import (
 	"iter"
 	"slices"
 	"strings"
-
-	"raftsim/internal/servers/nemesis"
 )
 
-// readable returns a line of a log as the record has it. A line of JSON with a message, as zap and slog
+// Readable returns a line of a log as the record has it. A line of JSON with a message, as zap and slog
 // write it, becomes "warn: message key=value", without its time and place. routine is true if the program
 // itself gives the line a level below a warning.
-func readable(line string) (text string, routine bool) {
+func Readable(line string) (text string, routine bool) {
 	level, message, rest := fieldsOf(line)
 	if message == "" {
 		head := strings.ToUpper(line[:min(len(line), 64)])
@@ -59,9 +57,9 @@ func fieldsOf(line string) (level, message, rest string) {
 // templateWords is the most words of a template.
 const templateWords = 8
 
-// template yields the words that lines of one kind have in common: the first ones of the message, without those
+// Template yields the words that lines of one kind have in common: the first ones of the message, without those
 // that have a digit, and up to the first value.
-func template(line []byte) iter.Seq[[]byte] {
+func Template(line []byte) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		if _, message, found := bytes.Cut(line, []byte(`"msg":"`)); found && line[0] == '{' {
 			line, _, _ = bytes.Cut(message, []byte(`"`))
@@ -83,21 +81,7 @@ func template(line []byte) iter.Seq[[]byte] {
 	}
 }
 
-// logged is the cue of a line.
-func (n *node) logged(l *life, line []byte) {
-	hash := hashOfLine(line)
-	n.noteKindOfLine(l, hash)
-	n.noteFirstLine(l, line, hash)
-	l.noteLineForHolds(line)
-	words := func() string { return string(bytes.Join(slices.Collect(template(line)), []byte(" "))) }
-	n.world.queue(n.world.nemesis.Logged(n.Proc, hash, words))
-}
-
-// hashOfLine returns the hash of the template of a line.
-func hashOfLine(line []byte) uint64 {
-	hash := uint64(nemesis.HashStart)
-	for word := range template(line) {
-		hash = nemesis.HashOf(hash, word)
-	}
-	return hash
+// TemplateText returns the words of Template with spaces between them.
+func TemplateText(line []byte) string {
+	return string(bytes.Join(slices.Collect(Template(line)), []byte(" ")))
 }

@@ -1,4 +1,4 @@
-package cluster
+package output
 
 import (
 	"regexp"
@@ -17,8 +17,8 @@ const (
 // logClock matches a time of day, or the seconds since 1970 with a fraction.
 var logClock = regexp.MustCompile(`\d\d:\d\d:\d\d([.,]\d+)?|\b\d{10}\.\d+`)
 
-// storyRepeats counts the log lines of one process.
-type storyRepeats struct {
+// repeats counts the log lines of one process.
+type repeats struct {
 	lines  map[string]lineRepeats // by the line without its time
 	folded int                    // since the last line that was told
 	last   string                 // of these
@@ -30,11 +30,12 @@ type lineRepeats struct {
 }
 
 // tellLine tells a log line, unless it is a repeat.
-func (w *world) tellLine(who sim.ProcID, r *storyRepeats, line string) {
+func (s *Stream) tellLine(line string) {
+	r := &s.repeats
 	if r.lines == nil {
 		r.lines = map[string]lineRepeats{}
 	}
-	key, now := logClock.ReplaceAllString(line, ""), w.stage.Kernel.Now()
+	key, now := logClock.ReplaceAllString(line, ""), s.config.Run.Kernel.Now()
 	seen := r.lines[key]
 	if now >= seen.at.Add(repeatGap) {
 		seen.count = 0
@@ -45,14 +46,14 @@ func (w *world) tellLine(who sim.ProcID, r *storyRepeats, line string) {
 		r.last = line
 		return
 	}
-	w.tellFolded(who, r)
-	w.tell(who, "writes: %s", line)
+	s.TellFolded()
+	s.config.Journal.Tell(s.config.Who, "writes: %s", line)
 }
 
-// tellFolded says how many lines tellLine has left out.
-func (w *world) tellFolded(who sim.ProcID, r *storyRepeats) {
-	if r.folded > 0 {
-		w.tell(who, "has repeated %d of its lines, which --trace shows; the last: %s", r.folded, r.last)
+// TellFolded says how many lines the story has left out.
+func (s *Stream) TellFolded() {
+	if r := &s.repeats; r.folded > 0 {
+		s.config.Journal.Tell(s.config.Who, "has repeated %d of its lines, which --trace shows; the last: %s", r.folded, r.last)
 		r.folded = 0
 	}
 }

@@ -1,7 +1,8 @@
-package cluster
+package output
 
 import (
 	"bytes"
+	"path"
 	"regexp"
 	"slices"
 
@@ -83,3 +84,9 @@ func (all *textFiles) dropRead() {
 
 // longestOpenLine is in bytes.
 const longestOpenLine = 16 << 10
+
+// IsLog reports whether a text belongs to a log if it is written to a file, or with "" to the output.
+func IsLog(file string, text []byte) bool {
+	hasEntries := !dataName.MatchString(path.Base(file)) || timeOfDay.Match(text)
+	return file == "" || logName.MatchString(file) && hasEntries
+}
