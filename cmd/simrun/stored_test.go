@@ -16,6 +16,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/cli/document"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
@@ -128,7 +129,7 @@ func (p place) campaign(cat *scenarios.Catalogue, more string, code int) (*cli.R
 	if got := cli.MainOf(cat, cli.Options{Name: "sim"}, p.arguments(more), &out, &text); got != code {
 		p.t.Errorf("campaign %s: exit code %d, want %d\n%s", more, got, code, &text)
 	}
-	r := &cli.Report{Campaign: &cli.CampaignReport{Store: new(cli.StoreReport)}}
+	r := &cli.Report{Campaign: &document.CampaignReport{Store: new(document.StoreReport)}}
 	if out.Len() > 0 {
 		if err := json.Unmarshal(bytes.ReplaceAll(out.Bytes(), []byte(p.dir), nil), r); err != nil {
 			p.t.Error(err)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/cli/listcmd"
 )
 
 const storedFinding = "LIN/not-linearizable: get missed a write"
@@ -40,7 +41,7 @@ func TestReleasedFilesOpen(t *testing.T) {
 // Real servers take the options that they took then, run.early_end and the versions, and none that only the built-in Raft has.
 func TestOptionsOfServers(t *testing.T) {
 	enterReleased(t)
-	var report struct{ List []cli.ListedOption }
+	var report struct{ List []listcmd.ListedOption }
 	must(0, json.Unmarshal([]byte(simrun(t, cli.ExitPass, "--cluster . list --options --format json")), &report))
 	var got []string
 	for _, option := range report.List {

@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/bundle"
+	"raftsim/internal/cli/exit"
+	"raftsim/internal/cli/usage"
 	"raftsim/internal/run/origin"
 	"raftsim/sim"
 )
@@ -21,7 +23,7 @@ func newBundle(a *app) *cobra.Command {
 		Short: "Build once, for machines without Go and without the source",
 		Long: `Write a tar.gz with this program and what it tests. Unpack it into a folder DIR on another machine, and
 begin each command there with DIR/simrun --bundle DIR.`,
-		Args: exactly(0, ""),
+		Args: usage.Exactly(0, ""),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case out != "" && listed == "":
@@ -42,9 +44,9 @@ func (a *app) writeBundle(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return fmt.Errorf("-o %s: %w", path, err)
 	}
-	w.Subject = "only the scenarios that are built into " + a.name
-	if a.source != nil {
-		if err := a.source.Pack(cmd, w); err != nil {
+	w.Subject = "only the scenarios that are built into " + a.Name()
+	if a.Source() != nil {
+		if err := a.Source().Pack(cmd, w); err != nil {
 			return err
 		}
 	}
@@ -52,11 +54,11 @@ func (a *app) writeBundle(cmd *cobra.Command, path string) error {
 	if err := w.Write(); err != nil {
 		return fmt.Errorf("-o %s: %w", path, err)
 	}
-	if a.json() {
-		return a.writeJSON("bundle", &Report{List: w.Manifest})
+	if a.IsJSON() {
+		return a.WriteJSON("bundle", &Report{List: w.Manifest})
 	}
-	_, err = fmt.Fprintf(a.out, "wrote %s: %s\n", path, w.Subject)
-	return a.wrote(err)
+	_, err = fmt.Fprintf(a.Out(), "wrote %s: %s\n", path, w.Subject)
+	return exit.Unwritten(err)
 }
 
 func (a *app) listBundle(path string) error {
@@ -64,8 +66,8 @@ func (a *app) listBundle(path string) error {
 	if err != nil {
 		return fmt.Errorf("--list %s: %w", path, err)
 	}
-	if a.json() {
-		return a.writeJSON("bundle", &Report{List: m})
+	if a.IsJSON() {
+		return a.WriteJSON("bundle", &Report{List: m})
 	}
 	var text strings.Builder
 	fmt.Fprintf(&text, "content: %s\norigin:  %s\nformat:  %d, for %s\n\n",
@@ -73,15 +75,15 @@ func (a *app) listBundle(path string) error {
 	for _, f := range m.Files {
 		fmt.Fprintf(&text, "%10d  %.12s  %s\n", f.Size, f.Hash, sim.Printable(f.Name))
 	}
-	_, err = fmt.Fprint(a.out, text.String())
-	return a.wrote(err)
+	_, err = fmt.Fprint(a.Out(), text.String())
+	return exit.Unwritten(err)
 }
 
 // checkBundle refuses a wrong --bundle before a command begins.
 func (a *app) checkBundle(cmd *cobra.Command) error {
-	if a.bundle.Path != "" && slices.Contains([]string{"bisect", "bundle", "init", "mutants"}, cmd.Name()) {
+	if a.Bundle().Path != "" && slices.Contains([]string{"bisect", "bundle", "init", "mutants"}, cmd.Name()) {
 		return fmt.Errorf("%s needs the source: run it without --bundle", cmd.Name())
 	}
-	_, err := a.bundle.Open()
+	_, err := a.Bundle().Open()
 	return err
 }

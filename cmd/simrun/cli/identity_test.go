@@ -12,6 +12,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"raftsim/checker"
+	"raftsim/internal/cli/document"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/tools/campaign"
 	"raftsim/raft/statemachine"
@@ -80,7 +81,7 @@ func withShelf(t *testing.T, putBug, takeBug int) *scenarios.Catalogue {
 
 const shelfCampaign = "campaign shelf --seeds 1-12 --workers 1 --set run.window=1s --out out "
 
-func shelfReport(t *testing.T, cat *scenarios.Catalogue, code int, flags string) *CampaignReport {
+func shelfReport(t *testing.T, cat *scenarios.Catalogue, code int, flags string) *document.CampaignReport {
 	t.Helper()
 	var out, errs bytes.Buffer
 	var r Report
@@ -90,7 +91,7 @@ func shelfReport(t *testing.T, cat *scenarios.Catalogue, code int, flags string)
 	return r.Campaign
 }
 
-func onlyFinding(t *testing.T, r *CampaignReport, identity string) FindingReport {
+func onlyFinding(t *testing.T, r *document.CampaignReport, identity string) document.FindingReport {
 	t.Helper()
 	if len(r.Findings) != 1 || r.Findings[0].Identity != identity || r.Findings[0].Violation.Identity != identity {
 		t.Fatalf("want only %q: %+v", identity, r.Findings)

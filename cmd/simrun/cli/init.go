@@ -15,6 +15,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/cli/exit"
+	"raftsim/internal/cli/layout"
+	"raftsim/internal/cli/target"
 	"raftsim/internal/command/cifiles"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
@@ -40,8 +43,8 @@ the program has scenarios of its own, the jobs leave out the built-in ones. You
 can change all this in ci/simrun.sh. The command overwrites no file. It refuses
 jobs that would test the built-in Raft in place of your code.`,
 		Args: cobra.ArbitraryArgs,
-		ValidArgsFunction: func(cmd *cobra.Command, args []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			return words([][]string{{"ci"}, engines, nil}[min(len(args), 2)]...).complete(cmd, args, typed)
+		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
+			return [][]string{{"ci"}, engines, nil}[min(len(args), 2)], cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 2 || args[0] != "ci" || !slices.Contains(engines, strings.ToLower(args[1])) {
@@ -49,9 +52,9 @@ jobs that would test the built-in Raft in place of your code.`,
 				for _, other := range cmd.Commands() {
 					others += "; or the word " + other.Name()
 				}
-				return fmt.Errorf("%s needs the word ci and one of %s, like init ci github%s", cmd.CommandPath(), list(engines), others)
+				return fmt.Errorf("%s needs the word ci and one of %s, like init ci github%s", cmd.CommandPath(), layout.List(engines), others)
 			}
-			if a.json() {
+			if a.IsJSON() {
 				return errors.New("--format json: init has only text")
 			}
 			return a.initCI(cifiles.Engines()[slices.Index(engines, strings.ToLower(args[1]))], job)
@@ -70,29 +73,29 @@ func (a *app) initCI(engine cifiles.Engine, job cifiles.Job) error {
 	if !ok || info.Main.Path == "" || info.Path == "command-line-arguments" {
 		return errors.New("this program does not know its package: build it from a folder, like go run ./simrun, and not from a list of files")
 	}
-	job.Package, job.Module = mainPackage(), info.Main.Path
+	job.Package, job.Module = target.MainPackage(), info.Main.Path
 	job.Name, job.Commit = path.Base(job.Package), revisionOf(campaign.ReadBuild())
-	job.Environment, job.Arguments = a.builds.Environment, a.builds.Arguments
+	job.Environment, job.Arguments = a.Call().Environment, a.Call().Arguments
 	// A version looks like go1.26.8, go1.26.8-X:nodwarf5 or "devel go1.27-0a1b2c3".
 	_, job.Go, _ = strings.Cut(info.GoVersion, "go")
 	job.Go, _, _ = strings.Cut(strings.ReplaceAll(job.Go, " ", "-"), "-")
 	job.Scenarios = a.ownScenarios()
-	job.Cluster = a.subject.Setup != nil
-	job.HasC = slices.ContainsFunc(a.cat.Names(false), a.hasC)
-	job.NoBundle = a.needs && !job.Cluster
-	job.OnlyBuiltin = !a.needs && !slices.ContainsFunc(a.cat.Scenarios(), func(s scenarios.Scenario) bool { return !a.cat.IsBuiltin(s.Name) })
-	job.Needs = a.subject.Needs
+	job.Cluster = a.Subject().Setup != nil
+	job.HasC = slices.ContainsFunc(a.Catalogue().Names(false), a.hasC)
+	job.NoBundle = a.NeedsCall() && !job.Cluster
+	job.OnlyBuiltin = !a.NeedsCall() && !slices.ContainsFunc(a.Catalogue().Scenarios(), func(s scenarios.Scenario) bool { return !a.Catalogue().IsBuiltin(s.Name) })
+	job.Needs = a.Subject().Needs
 	text, err := engine.Write(".", job)
 	if err != nil {
 		return err
 	}
-	_, err = io.WriteString(a.out, text)
-	return a.wrote(err)
+	_, err = io.WriteString(a.Out(), text)
+	return exit.Unwritten(err)
 }
 
 // hasC reports whether a scenario has a server with cgo, or a binary.
 func (a *app) hasC(scenario string) bool {
-	s, err := a.cat.Lookup(scenario)
+	s, err := a.Catalogue().Lookup(scenario)
 	if err != nil {
 		return false
 	}
@@ -116,17 +119,17 @@ func revisionOf(b campaign.Build) string {
 
 // ownScenarios returns the scenarios of the user, or nil if a campaign without names is right.
 func (a *app) ownScenarios() []string {
-	if a.subject.Setup != nil { // each campaign begins with a run of calm
+	if a.Subject().Setup != nil { // each campaign begins with a run of calm
 		return []string{"mixed"}
 	}
-	usual := a.cat.Names(false)
-	if a.needs || len(usual) > 0 && !slices.ContainsFunc(usual, a.cat.IsBuiltin) {
+	usual := a.Catalogue().Names(false)
+	if a.NeedsCall() || len(usual) > 0 && !slices.ContainsFunc(usual, a.Catalogue().IsBuiltin) {
 		return nil
 	}
 	var own, byName []string
-	for _, s := range a.cat.Scenarios() {
+	for _, s := range a.Catalogue().Scenarios() {
 		switch {
-		case s.Story || s.Unsafe || a.cat.IsBuiltin(s.Name):
+		case s.Story || s.Unsafe || a.Catalogue().IsBuiltin(s.Name):
 		case s.ByName:
 			byName = append(byName, s.Name)
 		default:

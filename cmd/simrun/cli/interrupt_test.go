@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/cli/console"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
@@ -65,7 +66,7 @@ func signalSelf(s syscall.Signal) {
 // timeout(1) sends its signal twice.
 func TestCampaignUnderTimeoutKeepsItsReport(t *testing.T) {
 	for format, want := range map[string]string{
-		formatText: "interrupted ", formatGitHub: "::error title=interrupted::", formatJSON: `"interrupted": true`, formatJUnit: `<error message="interrupted">`,
+		console.Text: "interrupted ", console.GitHub: "::error title=interrupted::", console.JSON: `"interrupted": true`, console.JUnit: `<error message="interrupted">`,
 	} {
 		for _, when := range []string{"running", "shrinking"} {
 			t.Run(format+"_"+when, func(t *testing.T) {
@@ -89,7 +90,7 @@ func TestSecondCtrlCEndsTheProgram(t *testing.T) {
 		signal.Notify(caught, os.Interrupt)
 		defer signal.Stop(caught)
 	}
-	report, status := signalled(t, formatText, false, func() {
+	report, status := signalled(t, console.Text, false, func() {
 		for range 1000 {
 			signalSelf(syscall.SIGINT)
 		}

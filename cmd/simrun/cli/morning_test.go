@@ -11,10 +11,14 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/report/nightreport"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 )
+
+// nasty is text of a user's application that each format has to escape.
+const nasty = "100%\n::error::x ##[error]y <b>&\"'`]]> *a* | [b](http://c) \x1b[31m\x00, z"
 
 // threeNights makes the folder "store" in a new working folder. The night "green" is green, "dead" lacks a
 // shard, and "red" has two findings with nasty text.
@@ -50,16 +54,16 @@ func reportOf(args ...string) (out, errs string, code int) {
 func TestReportHasTheVerdictInEachFormat(t *testing.T) {
 	threeNights(t)
 	t.Setenv("GITHUB_STEP_SUMMARY", "summary.md")
-	for _, format := range []string{formatText, formatJSON, formatMarkdown, formatGitHub, formatJUnit, formatHTML} {
+	for _, format := range []string{console.Text, console.JSON, console.Markdown, console.GitHub, console.JUnit, console.HTML} {
 		for night, want := range map[string]int{"green": ExitPass, "dead": ExitInconclusive, "red": ExitViolation, "absent": ExitInconclusive} {
 			out, errs, code := reportOf("store", "--format", format, "--night", night)
 			if code != want || errs != "" || out == "" || strings.ContainsAny(out, "\x00\x1b") {
 				t.Errorf("%s of night %s: exit code %d, want %d\n%s%s", format, night, code, want, out, errs)
 			}
-			if format != formatJUnit {
+			if format != console.JUnit {
 				continue
 			}
-			var read junitSuites
+			var read junitFile
 			if err := xml.Unmarshal([]byte(out), &read); err != nil {
 				t.Fatal(err)
 			}
@@ -71,7 +75,7 @@ func TestReportHasTheVerdictInEachFormat(t *testing.T) {
 	if text, _ := os.ReadFile("summary.md"); !strings.Contains(string(text), "## Night red is not green: 2 new findings\n") {
 		t.Errorf("summary of the job:\n%s", text)
 	}
-	out, _, _ := reportOf("store", "--format", formatGitHub)
+	out, _, _ := reportOf("store", "--format", console.GitHub)
 	if !strings.HasPrefix(out, "::error title=new") || strings.Count(out, "\n::") != 1 {
 		t.Errorf("annotations:\n%s", out)
 	}
@@ -122,7 +126,7 @@ func TestEachFormatNamesWhatWasLost(t *testing.T) {
 		if _, err := s.Merge(nil, store.Expect{Night: name, Number: night.number}); err != nil {
 			t.Fatal(err)
 		}
-		for _, format := range []string{formatText, formatJSON, formatMarkdown, formatGitHub, formatJUnit, formatHTML} {
+		for _, format := range []string{console.Text, console.JSON, console.Markdown, console.GitHub, console.JUnit, console.HTML} {
 			out, _, code := reportOf("store", "--format", format)
 			if code != night.code || !strings.Contains(strings.Join(strings.Fields(out), " "), night.says) {
 				t.Errorf("%s of night %s: exit code %d\n%.2000s", format, name, code, out)
@@ -133,7 +137,7 @@ func TestEachFormatNamesWhatWasLost(t *testing.T) {
 
 func TestReportAsJSON(t *testing.T) {
 	threeNights(t)
-	out, _, _ := reportOf("store", "--format", formatJSON)
+	out, _, _ := reportOf("store", "--format", console.JSON)
 	var m nightreport.Report
 	r := Report{Store: &m}
 	if err := json.Unmarshal([]byte(out), &r); err != nil {
@@ -173,7 +177,7 @@ func TestALostStoreIsNotGreenInAnyFormat(t *testing.T) {
 	if code := MainOf(new(scenarios.Catalogue), Options{Name: "simrun"}, merge, &said, &said); code != ExitInconclusive {
 		t.Fatalf("exit code %d\n%s", code, &said)
 	}
-	for _, format := range []string{formatText, formatJSON, formatMarkdown, formatGitHub, formatJUnit, formatHTML} {
+	for _, format := range []string{console.Text, console.JSON, console.Markdown, console.GitHub, console.JUnit, console.HTML} {
 		out, _, code := reportOf("store", "--format", format, "--night", "green")
 		if code != ExitInconclusive || !strings.Contains(out, "the store has no night before green") || strings.Contains(out, "is green") {
 			t.Errorf("%s: exit code %d\n%s", format, code, out)
@@ -200,7 +204,7 @@ func TestAListedFindingHasItsCommand(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for format, want := range map[string]string{formatText: "k:1.\n  reproduce: simrun run ", formatMarkdown: "\n  ```sh\n  simrun run "} {
+	for format, want := range map[string]string{console.Text: "k:1.\n  reproduce: simrun run ", console.Markdown: "\n  ```sh\n  simrun run "} {
 		if out, _, code := reportOf("store", "-v", "--format", format); code != ExitPass || !strings.Contains(out, want) {
 			t.Errorf("%s: exit code %d\n%s", format, code, out)
 		}

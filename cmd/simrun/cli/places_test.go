@@ -81,7 +81,7 @@ func TestFindingsByScenario(t *testing.T) {
 		t.Errorf("JSON: %+v", p)
 	}
 
-	var suites junitSuites
+	var suites junitFile
 	if err := xml.Unmarshal([]byte(report("junit", all...)), &suites); err != nil {
 		t.Fatal(err)
 	}
@@ -101,4 +101,19 @@ func TestFindingsByScenario(t *testing.T) {
 	if text := string(markdown); strings.Count(text, "**ES/term-went-back**") != 1 || !strings.Contains(text, "> In seldom: 1 of 3 runs, first seed 3") {
 		t.Errorf("Markdown:\n%s", text)
 	}
+}
+
+// junitFile is what a CI system reads of --format junit.
+type junitFile struct {
+	Suite struct {
+		Failures int `xml:"failures,attr"`
+		Errors   int `xml:"errors,attr"`
+		Cases    []struct {
+			Class   string `xml:"classname,attr"`
+			Name    string `xml:"name,attr"`
+			Failure struct {
+				Text string `xml:",chardata"`
+			} `xml:"failure"`
+		} `xml:"testcase"`
+	} `xml:"testsuite"`
 }

@@ -1,23 +1,20 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/cli/builtincmd"
+	"raftsim/internal/cli/campaigncmd"
+	"raftsim/internal/cli/checkcmd"
+	"raftsim/internal/cli/help"
+	"raftsim/internal/cli/listcmd"
+	"raftsim/internal/cli/runcmd"
+	"raftsim/internal/cli/showcmd"
+	"raftsim/internal/cli/storecmd"
+	"raftsim/internal/cli/usage"
 	"raftsim/internal/command/subject"
-	"raftsim/sim"
-)
-
-// These are the groups of commands in the help.
-const (
-	groupSearch   = "search"
-	groupSeedFile = "seed file"
-	groupStore    = "store"
-	groupBuiltin  = "built-in"
 )
 
 // addCommands adds the commands, in groups by what a user has.
@@ -29,25 +26,27 @@ func (a *app) addCommands(root *cobra.Command) {
 		}
 		root.AddCommand(commands...)
 	}
-	add(subject.GroupOwnCode, "With your own code, or a history that it has recorded:", newInit(a), newCheck(a), newBundle(a))
-	add(groupSearch, "With a system to test:", newCampaign(a), newRun(a), newList(a))
-	add(groupSeedFile, "With a seed file:", newReplay(a), newShrink(a), newExplain(a), newView(a), newLikelihood(a), newBisect(a), newExport(a))
-	add(groupStore, "With the store of a campaign:", newReport(a), newMerge(a), newPrune(a))
-	add(groupBuiltin, "Only for the built-in Raft:", newMutants(a), newPowerLoss(a), newMeasure(a))
+	search, runCampaign := campaigncmd.NewCampaign(a.Console, a.Target)
+	add(subject.GroupOwnCode, "With your own code, or a history that it has recorded:", newInit(a), checkcmd.NewCheck(a.Console), newBundle(a))
+	add(help.GroupSearch, "With a system to test:", search, runcmd.NewRun(a.Console, a.Target), listcmd.NewList(a.Console, a.Target))
+	add(help.GroupSeedFile, "With a seed file:", runcmd.NewReplay(a.Console, a.Target), runcmd.NewShrink(a.Console, a.Target), showcmd.NewExplain(a.Console, a.Target), showcmd.NewView(a.Console, a.Target), runcmd.NewLikelihood(a.Console, a.Target), runcmd.NewBisect(a.Console, a.Target), showcmd.NewExport(a.Console, a.Target))
+	add(help.GroupStore, "With the store of a campaign:", storecmd.NewReport(a.Console, a.Target), storecmd.NewMerge(a.Console, a.Target), storecmd.NewPrune(a.Console, a.Target))
+	add(help.GroupBuiltin, "Only for the built-in Raft:", builtincmd.NewMutants(a.Console), builtincmd.NewPowerLoss(a.Console), builtincmd.NewMeasure(a.Console))
 	root.AddCommand(newVersion(a))
+	a.extend(root, runCampaign)
 }
 
 func newRoot(a *app) *cobra.Command {
 	var version bool
 	root := &cobra.Command{
-		Use:   a.name,
+		Use:   a.Name(),
 		Short: "Test Go servers and Raft cores by deterministic simulation with faults",
 		Long: `A scenario and a seed make one run, which repeats exactly.
 
 Exit codes: 0 pass, 1 violation, 2 invalid command line, file, or user-defined scenario or application, 3 inconclusive,
 4 not deterministic, 70 the harness failed or a run did not end, 130 interrupted. Results go to stdout, progress and errors to stderr.
 
-The commands mutants and bisect build programs. They need Go and a clone of the repository. The command view needs Go and the source of ` + a.name + `, except in a release. Real servers need Go, too.`,
+The commands mutants and bisect build programs. They need Go and a clone of the repository. The command view needs Go and the source of ` + a.Name() + `, except in a release. Real servers need Go, too.`,
 		SilenceUsage: true, SilenceErrors: true, DisableSuggestions: true,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -55,16 +54,16 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 				return a.version()
 			}
 			if len(args) == 0 {
-				return fmt.Errorf("a command is missing: try %s campaign --seeds 1-200 (see %s --help)", a.name, a.name)
+				return fmt.Errorf("a command is missing: try %s campaign --seeds 1-200 (see %s --help)", a.Name(), a.Name())
 			}
-			return unknownCommand(cmd, args[0])
+			return usage.UnknownCommand(cmd, args[0])
 		},
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
-			a.flags = cmd.Flags()
-			if err := a.checkFlags(cmd); err != nil {
+			a.Begin(cmd)
+			if err := usage.CheckFlags(a.Console, cmd); err != nil {
 				return err
 			}
-			if err := refuseURLs(cmd, args); err != nil {
+			if err := usage.RefuseURLs(cmd, args); err != nil {
 				return err
 			}
 			if err := a.checkBundle(cmd); err != nil {
@@ -73,59 +72,27 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 			return a.selectSubject(cmd, args)
 		},
 	}
-	root.PersistentFlags().StringVar(&a.format, "format", formatText, "format of results")
-	root.PersistentFlags().Var(&a.bundle, "bundle", "take the programs from this bundle: the `file`, or the folder in which it is unpacked")
+	a.AddFormat(root)
+	root.PersistentFlags().Var(a.Bundle(), "bundle", "take the programs from this bundle: the `file`, or the folder in which it is unpacked")
 	root.Flags().BoolVar(&version, "version", false, "print the versions of the program, its seed files and Go")
-	root.SetOut(a.out) // cobra's command completion takes it when it is added
-	root.SetErr(a.err)
-	root.SetFlagErrorFunc(flagError)
+	root.SetOut(a.Out()) // cobra's command completion takes it when it is added
+	root.SetErr(a.Err())
+	root.SetFlagErrorFunc(usage.FlagError)
+	helper := help.New(a.Target)
 	root.SetHelpCommand(&cobra.Command{
 		Use:   "help [command]",
 		Short: "List all commands, or explain one with all its flags",
 		RunE: func(_ *cobra.Command, args []string) error {
 			cmd, _, err := root.Find(args) // further words are arguments, as in "help init ci"
 			if err != nil || cmd == root && len(args) > 0 {
-				return unknownCommand(root, args[0])
+				return usage.UnknownCommand(root, args[0])
 			}
-			a.writeFullHelp(cmd)
+			helper.WriteFullHelp(cmd)
 			return nil
 		},
 	})
 	a.addCommands(root)
-	a.extend(root)
-	root.SetHelpFunc(a.writeHelp)
-	a.addCompletion(root)
+	root.SetHelpFunc(helper.WriteHelp)
+	helper.AddCompletion(root)
 	return root
-}
-
-func unknownCommand(root *cobra.Command, name string) error {
-	var names []string
-	for _, c := range root.Commands() {
-		names = append(names, c.Name())
-	}
-	if near := sim.Nearest(name, names); near != "" {
-		return fmt.Errorf("unknown command %q: did you mean %q?", name, near)
-	}
-	return fmt.Errorf("unknown command %q: see %s --help", name, root.CommandPath())
-}
-
-// exactly refuses any number of arguments but n. The text what describes them.
-func exactly(n int, what string) cobra.PositionalArgs {
-	return func(cmd *cobra.Command, args []string) error {
-		if len(args) == n {
-			return nil
-		}
-		if n == 0 {
-			return fmt.Errorf("%s takes no arguments, not %q", cmd.CommandPath(), strings.Join(args, " "))
-		}
-		return fmt.Errorf("%s needs %s, not %d arguments", cmd.CommandPath(), what, len(args))
-	}
-}
-
-// positive refuses a time limit that is not positive.
-func positive(name string, d time.Duration) error {
-	if d < 0 {
-		return errors.New("--" + name + ": must not be negative")
-	}
-	return nil
 }

@@ -15,9 +15,9 @@ import (
 
 // noteAttempt tells the store of a command line that a campaign is about to start. It reads the words itself, because
 // the parser stops at the first wrong flag.
-func (a *app) noteAttempt() {
+func noteAttempt(args []string) {
 	values := make(map[string]string) // by flag
-	for i, word := range a.args {
+	for i, word := range args {
 		flag, value, isJoined := strings.Cut(word, "=")
 		name := strings.TrimLeft(flag, "-") // the command test also takes one dash
 		if name == flag {
@@ -29,8 +29,8 @@ func (a *app) noteAttempt() {
 		if name == "args" { // the other words are for Go tests
 			break
 		}
-		if !isJoined && i+1 < len(a.args) {
-			value = a.args[i+1]
+		if !isJoined && i+1 < len(args) {
+			value = args[i+1]
 		}
 		values[name] = value
 	}
@@ -50,7 +50,7 @@ func (a *app) noteUnstarted(cmd *cobra.Command, failed error) {
 		return
 	}
 	problem := fmt.Sprintf("it could not start: %.300s", strings.Join(strings.Fields(failed.Error()), " "))
-	if err := night.NoteUnstarted(dir.Value.String(), name.Value.String(), cmd.Flags().Changed("shard"), time.Now(), a.code, problem); err != nil {
-		a.complain(err)
+	if err := night.NoteUnstarted(dir.Value.String(), name.Value.String(), cmd.Flags().Changed("shard"), time.Now(), a.Code(), problem); err != nil {
+		a.Complain(err)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/cli/document"
 	"raftsim/internal/command"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/tools/campaign"
@@ -102,7 +103,7 @@ func (c cell) mustPass(t *testing.T, known string) {
 // mustBeCovered runs the bug without the known one, so that only its own findings can match the entries.
 func (c cell) mustBeCovered(t *testing.T, known string) {
 	r := cell{bug: c.bug}.campaign(t, known, "--seeds", fmt.Sprint("1-", lastSeed/2))
-	if !slices.ContainsFunc(r.Campaign.Hidden, func(h cli.HiddenReport) bool { return c.bug.shows(h.Identity) }) {
+	if !slices.ContainsFunc(r.Campaign.Hidden, func(h document.HiddenReport) bool { return c.bug.shows(h.Identity) }) {
 		t.Errorf("want that the entries cover this: %s; got %v", c.sharedHarm(), r)
 	}
 }

@@ -91,7 +91,8 @@ var layers = []struct {
 }{
 	{folder: "internal/dev"},
 	{folder: "internal/cores", users: []string{"scenarios", "internal/paxos/cluster", "internal/tools/..."}},
-	{folder: "internal/command", users: []string{"cmd/..."}},
+	{folder: "internal/cli", users: []string{"cmd/simrun/cli"}},
+	{folder: "internal/command", users: []string{"cmd/...", "internal/cli/..."}},
 	{folder: "internal/gotest", users: []string{"internal/command"}},
 	{folder: "internal/servers", users: []string{"internal/command", "internal/dev/...", "scenarios/servers"}},
 	{folder: "internal/engine", users: []string{
@@ -238,12 +239,20 @@ var table = []room{
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{"internal/servers/...", "internal/crash/...", "internal/bundle", "internal/store/plaindata"}},
 	{name: "internal/gotest", floor: 6, below: 6, imports: []string{"internal/crash/...", "internal/bundle"}},
 
-	{name: "cmd/simrun/cli", floor: 7, below: 7},
-	{name: "cmd/simrun", floor: 7, below: 7, imports: []string{"cmd/simrun/cli", "internal/command"}},
-	{name: "internal/command internal/dev/knownbugs", floor: 7, below: 7, imports: []string{"cmd/simrun/cli"}},
-	{name: "scenarios/servers", floor: 7, imports: []string{"scenarios", "internal/servers/cluster"}},
+	// These are the parts of the command line: what all commands share, the texts that several print, and the commands.
+	{name: "internal/cli/exit internal/cli/layout internal/cli/interrupt", floor: 7, below: 7},
+	{name: "internal/cli/document", floor: 8, below: 8},
+	{name: "internal/cli/console", floor: 9, below: 9},
+	{name: "internal/cli/target internal/cli/usage internal/cli/progress internal/cli/runtext internal/cli/knowntext", floor: 10, below: 10},
+	{name: "internal/cli/runcmd internal/cli/showcmd internal/cli/storecmd internal/cli/listcmd internal/cli/checkcmd internal/cli/builtincmd", floor: 11, below: 11},
+	{name: "internal/cli/campaigncmd", floor: 11, below: 11, imports: []string{"internal/cli/showcmd"}},
+	{name: "internal/cli/help", floor: 11, below: 11, imports: []string{"internal/cli/listcmd"}},
+	{name: "cmd/simrun/cli", floor: 12, below: 12},
+	{name: "cmd/simrun", floor: 12, below: 7, imports: []string{"cmd/simrun/cli", "internal/command"}},
+	{name: "internal/command internal/dev/knownbugs", floor: 12, below: 7, imports: []string{"cmd/simrun/cli"}},
+	{name: "scenarios/servers", floor: 12, imports: []string{"scenarios", "internal/servers/cluster"}},
 	// The example of docs/raft/your-own-raft.md is copied out of this module.
-	{name: "scenarios/naive", floor: 7, imports: []string{"raft", "raft/server", "scenarios", "cmd/simrun/cli"}},
+	{name: "scenarios/naive", floor: 12, imports: []string{"raft", "raft/server", "scenarios", "cmd/simrun/cli"}},
 
 	{name: "internal/dev/guard internal/dev/testlevel internal/dev/browsertest internal/dev/grid", floor: testTool},
 	{name: "internal/dev/fixedseed internal/dev/pagetest", floor: testTool, imports: []string{"internal/dev/testlevel"}},

@@ -1,0 +1,143 @@
+package showcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/layout"
+	"raftsim/internal/cli/target"
+	"raftsim/internal/run/recordfile"
+	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
+	"raftsim/internal/tools/view"
+	"raftsim/internal/tools/view/guest"
+	"raftsim/scenarios"
+	"raftsim/scenarios/record"
+)
+
+// Pager writes the pages of one command.
+type Pager struct {
+	app     *app
+	program *view.Program // this command for browsers; nil: pages play records
+	missing string        // the reason if program is nil
+	hang    time.Duration
+}
+
+// NewPager finds or compiles this command for browsers. If that fails, it says so on stderr.
+func NewPager(con *console.Console, t *target.Target, hang time.Duration) *Pager {
+	a := &app{Console: con, Target: t}
+	p := &Pager{app: a, hang: hang}
+	if a.NeedsCall() {
+		p.missing = "this system does not run in a browser"
+		return p
+	}
+	var err error
+	if p.program, err = a.viewProgram(); err != nil {
+		p.missing = err.Error()
+		a.Complain(fmt.Errorf(`the page only plays the run, without "what if?": %w`, err))
+	}
+	return p
+}
+
+// PageOf returns the page that shows a case, and the digest of its run. text is the seed file of the
+// case, and name the name of that file or of the scenario.
+func (p *Pager) PageOf(c *scenarios.Case, text []byte, name string) (html []byte, digest string, err error) {
+	rec, expect, err := p.app.focusedRecord(c, text, name, p.hang, nil)
+	if err != nil {
+		return nil, "", err
+	}
+	if !guest.IsRecorded(rec, expect) && len(rec.Findings) > 0 && shrink.Reseeds(p.app.Catalogue(), c.Scenario) {
+		if err := p.countSimilar(c, rec); err != nil {
+			return nil, "", err
+		}
+	}
+	page, program := recordPage(rec, p.missing), p.program
+	page.Difference = guest.Difference(rec, expect)
+	p.app.noteDifference(name, page.Difference)
+	if err := p.app.Catalogue().CheckRepeats(c.Scenario, "the page"); err != nil {
+		page.Missing, program = err.Error(), nil
+	}
+	if program != nil {
+		page.Request = guest.Request{File: string(text), Name: filepath.Base(name)}
+	}
+	html, err = page.HTML(program)
+	return html, page.Digest, err
+}
+
+// countSimilar gives the record of a new failure the seed file that a campaign would write. With real servers and Go tests, only
+// its similar runs can confirm a fix.
+func (p *Pager) countSimilar(c *scenarios.Case, rec *record.Record) error {
+	defer p.app.Busy(console.FirstSilence, "making similar runs")()
+	res, err := campaign.Record(p.app.Catalogue(), c, p.hang)
+	if err != nil || res.Digest != rec.Digest { // programs that do not repeat their runs keep the file of the record
+		return err
+	}
+	res.Accept(func(v checker.Violation) bool { return v.Identity() != rec.Findings[0].Identity() })
+	ctx := context.Background()
+	written := campaign.Written{Case: c, Result: res}.Lasting(ctx, p.app.Catalogue(), p.hang).Counted(ctx, p.app.Catalogue(), campaign.FewSimilar, p.hang)
+	text, err := written.Text(p.app.Catalogue(), campaign.Stem(c, res)+".seed", p.app.Hints(c.Scenario))
+	rec.Case = string(scenarios.LogNotesIn(rec.Case).Into(text))
+	return err
+}
+
+// recordPage returns the page that plays a record. missing says why it cannot run a changed case.
+func recordPage(rec *record.Record, missing string) *view.Page {
+	title := rec.Scenario + " seed " + scenarios.FormatSeed(rec.Seed)
+	return &view.Page{Title: title, Digest: scenarios.FormatDigest(rec.Digest), Record: rec, Missing: missing}
+}
+
+// checkPage refuses to replace a file that is not a page.
+func checkPage(path string, force bool) error {
+	if old, err := os.ReadFile(path); err == nil && !force && !view.IsPage(old) {
+		return fmt.Errorf("%s: it exists, and is not a page of this command: --force replaces it", path)
+	}
+	return nil
+}
+
+// WritePages writes a page beside the seed file of each finding, or of its smallest case. It returns
+// the names of the pages by those of the seed files that findings have first.
+func (p *Pager) WritePages(kept []campaign.Kept) (map[string]string, error) {
+	pages := make(map[string]string)
+	var failed error
+	defer p.app.Busy(console.FirstSilence, "writing the pages of "+layout.Counted(uint64(len(kept)), "finding"))()
+	for _, k := range kept {
+		source := cmp.Or(k.Small, k.File)
+		if source == "" {
+			continue
+		}
+		path := strings.TrimSuffix(source, ".seed") + ".html"
+		if err := p.writePage(source, path); err != nil {
+			failed = errors.Join(failed, err)
+			continue
+		}
+		pages[k.File] = path
+	}
+	return pages, failed
+}
+
+func (p *Pager) writePage(source, path string) error {
+	file, err := campaign.Read(p.app.Catalogue(), source)
+	if err != nil {
+		return err
+	}
+	text, err := recordfile.ReadSeedFile(source)
+	if err != nil {
+		return err
+	}
+	if err := checkPage(path, false); err != nil {
+		return err
+	}
+	html, _, err := p.PageOf(file.Case, text, source)
+	if err != nil {
+		return err
+	}
+	return campaign.WriteFile(path, html, true)
+}
