@@ -105,7 +105,7 @@ func (n *node) noteKill(child *native.Process, where string) {
 // killsCaller implements native.Config.KillsCaller.
 func (n *node) killsCaller(child *native.Process, call, path string) bool {
 	w := n.world
-	if !w.nemesis.Active() || w.spares(n.Proc, nemesis.PurposeKillCaller) || !w.MayStop(n.Proc) {
+	if !w.nemesis.Active() || w.nemesis.Excepts(n.Proc, nemesis.PurposeKillCaller) || !w.MayStop(n.Proc) {
 		return false
 	}
 	fault := w.nemesis.ChildCalls(n.Proc, call, path)

@@ -32,18 +32,7 @@ func (w *world) pointToDefects(o *contract.Outcome) {
 // ranInOldRead returns defects.Finding.RanInOldRead. The server must not have led again during the read.
 func (w *world) ranInOldRead(v *checker.Violation) []string {
 	read, found := w.workload.WrongRead(v)
-	if !found {
-		return nil
-	}
-	var hasLed, hasSuccessor bool
-	for _, l := range w.leaders.all {
-		if l.server == read.Server && l.step <= read.Ended {
-			hasLed, hasSuccessor = true, false
-		} else if l.step <= read.Began {
-			hasSuccessor = true
-		}
-	}
-	if !hasLed || !hasSuccessor {
+	if !found || !w.leaders.WasDeposed(read.Server, read.Began, read.Ended) {
 		return nil
 	}
 	return w.node(read.Server).raft.ranIn(read.Began, read.Ended)

@@ -9,11 +9,12 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/servers/leaders"
 	"raftsim/scenarios"
 )
 
 const (
-	twoLeaders = "ES/" + ruleTwoLeaders
+	twoLeaders = "ES/" + leaders.RuleTwoLeaders
 	ticksLead  = "leads = { log = 'tick ${term}' }" // each server logs each tick
 )
 
@@ -94,25 +95,5 @@ func TestTheSelfCheckComparesNoTerms(t *testing.T) {
 	}
 	if control := JudgeControl(res); control.Result != evidence.Noticed || res.Evidence.CheckedTerms > 0 {
 		t.Errorf("%v, with %d checked terms", control, res.Evidence.CheckedTerms)
-	}
-}
-
-func TestAnEarlierLineGivesOneElectionItsTerm(t *testing.T) {
-	log := newLeaderLog("${group} won", "${group} stands in ${term}")
-	var terms []uint64
-	for _, line := range []string{"a stands in 3", "a stands in 4", "b stands in 9", "a won", "a won", "b won"} {
-		if e, leads := log.read([]byte(line), true); leads {
-			terms = append(terms, e.Term)
-		}
-	}
-	if !slices.Equal(terms, []uint64{4, 0, 9}) {
-		t.Error(terms)
-	}
-}
-
-func TestALineThatIsCutShortGivesNoTerm(t *testing.T) {
-	log := newLeaderLog("won ${term}", "")
-	if e, leads := log.read([]byte("won 1"), false); !leads || e.HasTerm {
-		t.Error(e, leads)
 	}
 }

@@ -22,10 +22,8 @@ func (w *world) evidence() evidence.Counts {
 	formed := w.window.formed() && !w.window.formedLate
 	c := evidence.Counts{
 		Runs: 1, ManyServers: evidence.One(w.config.Servers > 1), Formed: evidence.One(formed), Waited: uint64(w.window.waited),
-		WithFaults:    evidence.One(w.config.Faults.Timeout > 0),
-		WatchedLeader: evidence.One(w.needsLeader()), HadLeader: evidence.One(w.hasHadLeader), LeaderChanges: w.leaders.changes,
+		WithFaults: evidence.One(w.config.Faults.Timeout > 0),
 	}
-	c.WithoutLeads = evidence.One(w.needsLeader() && !w.file.LogsLeader())
 	c.Leaderless = evidence.One(c.ManyServers > 0 && !w.file.FindsLeader())
 	c.NoFailover = evidence.One(slices.ContainsFunc(w.servers(), func(n *node) bool { return n.role.NoFailover }))
 	c.WithRace = evidence.One(w.file.Choices[clusterfile.FlagRace] == "true")

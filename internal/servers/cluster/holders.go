@@ -29,10 +29,10 @@ func (w *world) followValues() {
 
 // firstVoters returns those of the Raft cluster that has elected first.
 func (w *world) firstVoters() faults.Side {
-	if len(w.setups.groups) == 0 {
+	if len(w.leaders.Groups()) == 0 {
 		return 0
 	}
-	return w.votersWith(w.setups.groups[0].server)
+	return w.leaders.VotersWith(w.leaders.Groups()[0].Leader)
 }
 
 // lookForLoss is called after the durable files of a node may have changed.
@@ -53,7 +53,7 @@ func (w *world) aimAtHolders(u workload.Unsupported) {
 // eventsSoFar returns evidence.Counts.BeforeHolders.
 func (w *world) eventsSoFar() evidence.Work {
 	faults := w.faultsSoFar()
-	c := evidence.Counts{Struck: faults, WritesAtRisk: faults, LeaderChanges: w.leaders.changes, CheckedTerms: w.elections.checked, Followed: 1}
+	c := evidence.Counts{Struck: faults, WritesAtRisk: faults, LeaderChanges: w.leaders.Changes(), CheckedTerms: w.leaders.CheckedTerms(), Followed: 1}
 	c.Snapshots.Done, c.Snapshots.WithCode = w.counts.snapshots, evidence.One(w.counts.hadSnapshot)
 	return c.Work()
 }

@@ -12,6 +12,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/run/contract"
+	"raftsim/internal/servers/holds"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/sim"
 )
@@ -85,10 +86,10 @@ func (w *world) nameByHolds(v *sim.Vocabulary, c contract.Config, o *contract.Ou
 }
 
 // heldBefore returns the first goroutine of each hold before a violation.
-func (w *world) heldBefore(v shown) (all []*heldGoroutine) {
-	for _, held := range w.holds.caught {
-		isFirst := !slices.ContainsFunc(all, func(other *heldGoroutine) bool { return other.hold.Line.Key == held.hold.Line.Key })
-		if isFirst && (held.since <= v.at || v.until == sim.Never) {
+func (w *world) heldBefore(v shown) (all []*holds.Goroutine) {
+	for _, held := range w.holds.Caught() {
+		isFirst := !slices.ContainsFunc(all, func(other *holds.Goroutine) bool { return other.Hold.Line.Key == held.Hold.Line.Key })
+		if isFirst && (held.Since <= v.at || v.until == sim.Never) {
 			all = append(all, held)
 		}
 	}
@@ -99,10 +100,10 @@ func (w *world) heldBefore(v shown) (all []*heldGoroutine) {
 func (s *holdSearch) find(all []shown) (race checker.Race, caused []int) {
 	held := s.world.heldBefore(s.target)
 	var without tried
-	var suspects []*heldGoroutine
+	var suspects []*holds.Goroutine
 	for len(held) > 0 && (suspects == nil || s.fails(without)) {
-		round := nemesis.RoundOf(held[len(held)-1].hold.Line.Key)
-		from := slices.IndexFunc(held, func(h *heldGoroutine) bool { return nemesis.RoundOf(h.hold.Line.Key) == round })
+		round := nemesis.RoundOf(held[len(held)-1].Hold.Line.Key)
+		from := slices.IndexFunc(held, func(h *holds.Goroutine) bool { return nemesis.RoundOf(h.Hold.Line.Key) == round })
 		held, suspects = held[:from], held[from:]
 		without = s.try(suspects[0], nil, 0)
 	}
@@ -118,7 +119,7 @@ func (s *holdSearch) find(all []shown) (race checker.Race, caused []int) {
 		without = s.try(needed[0], nil, 0)
 	}
 	for i, v := range all {
-		mayFollow := v.at >= needed[0].since && v.Rule != ruleNoExit
+		mayFollow := v.at >= needed[0].Since && v.Rule != ruleNoExit
 		goesAway := mayFollow && without.hasVerdict && !without.has(v) && v.MissingSync == checker.MissingSync{}
 		if goesAway || v.Violation == s.target.Violation {
 			caused = append(caused, i)
@@ -128,7 +129,7 @@ func (s *holdSearch) find(all []shown) (race checker.Race, caused []int) {
 }
 
 // fewest returns holds with which the run fails. It tries each alone, and then drops one after the other.
-func (s *holdSearch) fewest(suspects []*heldGoroutine) []*heldGoroutine {
+func (s *holdSearch) fewest(suspects []*holds.Goroutine) []*holds.Goroutine {
 	if len(suspects) == 1 {
 		return suspects
 	}
@@ -146,7 +147,7 @@ func (s *holdSearch) fewest(suspects []*heldGoroutine) []*heldGoroutine {
 	return suspects
 }
 
-func (s *holdSearch) isNoChance(needed []*heldGoroutine) bool {
+func (s *holdSearch) isNoChance(needed []*holds.Goroutine) bool {
 	passesWithout := func(placebo int) bool {
 		t := s.try(needed[0], nil, placebo)
 		return t.hasVerdict && !s.fails(t)
@@ -163,7 +164,7 @@ func (s *holdSearch) fails(t tried) bool {
 }
 
 // try makes a trial that keeps only some holds of the round of a goroutine. Beyond the bounds, or after an error, it has no verdict.
-func (s *holdSearch) try(ofRound *heldGoroutine, kept []*heldGoroutine, placebo int) tried {
+func (s *holdSearch) try(ofRound *holds.Goroutine, kept []*holds.Goroutine, placebo int) tried {
 	if s.err != nil || s.trials == mostHoldTrials || s.stepsLeft <= 0 {
 		return tried{}
 	}
@@ -172,12 +173,12 @@ func (s *holdSearch) try(ofRound *heldGoroutine, kept []*heldGoroutine, placebo 
 		return tried{}
 	}
 	s.trials++
-	t := &holdTrial{round: nemesis.RoundOf(ofRound.hold.Line.Key), placebo: placebo, until: s.target.until}
+	t := &holdTrial{round: nemesis.RoundOf(ofRound.Hold.Line.Key), placebo: placebo, until: s.target.until}
 	if s.target.Rule == ruleNoExit {
 		t.until = sim.Time(s.target.At).Add(s.world.file.Timeout)
 	}
 	for _, held := range kept {
-		t.kept = append(t.kept, held.hold.Line.Key)
+		t.kept = append(t.kept, held.Hold.Line.Key)
 	}
 	renewLimit(s.config)
 	further := s.world.changed(difference{holdTrial: t})
@@ -193,20 +194,20 @@ func (s *holdSearch) try(ofRound *heldGoroutine, kept []*heldGoroutine, placebo 
 }
 
 // raceOf names a race after the last of its goroutines to go on. The others have only prepared its act.
-func raceOf(needed []*heldGoroutine) checker.Race {
+func raceOf(needed []*holds.Goroutine) checker.Race {
 	main := needed[0]
 	for _, held := range needed {
-		if held.until > main.until {
+		if held.Until > main.Until {
 			main = held
 		}
 	}
 	race := checker.Race{
-		Node: uint64(main.server), Function: main.gap.Function(), Position: main.gap.Position, Gap: wordsOfGap(main.gap),
-		Meanwhile: sim.Printable(main.meanwhile.words(main.server)),
+		Node: uint64(main.Server), Function: main.Gap.Function(), Position: main.Gap.Position, Gap: main.Where(),
+		Meanwhile: sim.Printable(main.Meanwhile()),
 	}
 	for _, held := range needed {
 		if held != main {
-			race.Gap += ", and another one " + wordsOfGap(held.gap)
+			race.Gap += ", and another one " + held.Where()
 		}
 	}
 	return race

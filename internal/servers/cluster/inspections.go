@@ -38,10 +38,10 @@ func (w *world) addInspector() *workload.Inspection {
 
 // onlyLeader is a workload.Inspection.Leader.
 func (w *world) onlyLeader() sim.ProcID {
-	if len(w.setups.groups) > 1 {
+	if len(w.leaders.Groups()) > 1 {
 		return 0
 	}
-	return w.knownLeader()
+	return w.leaders.Known()
 }
 
 // waitsForReplicas is for the last deadline. It gives the clients more time if they have waited for a replica.

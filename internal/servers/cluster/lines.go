@@ -46,7 +46,7 @@ func (o owner) Writes(line output.Line) {
 		o.noteForming(cue)
 	}
 	l.logReady = l.logReady || clusterfile.LineHas(cue, l.readyLog)
-	o.noteLeader(l, cue, line.IsWhole)
+	o.world.leaders.Logged(o.Proc, &l.leaderLog, cue, line.IsWhole)
 }
 
 // logged is the cue of a line.
@@ -59,6 +59,6 @@ func (n *node) logged(l *life, line []byte) {
 	if l.kindsOfLines[hash] == 1 {
 		l.output.NoteTemplate(line, hash, !w.workload.Serves() && !w.faultsBegun)
 	}
-	l.noteLineForHolds(line)
+	n.world.holds.Logged(n.Proc, line)
 	w.queue(w.nemesis.Logged(n.Proc, hash, func() string { return output.TemplateText(line) }))
 }

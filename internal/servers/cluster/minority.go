@@ -112,13 +112,13 @@ func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
 	if first == 0 || !p.node(first).role.OwesFailover(p.file.Lineup(p.config.Servers)) {
 		return o
 	}
-	voters := p.votersWith(first)
+	voters := p.leaders.VotersWith(first)
 	most := min((voters.Len()-1)/2, int(cmp.Or(p.file.MaxDown, clusterfile.MostDown)))
-	if p.hasSeveralGroups(first) { // a group may have fewer members than there are servers
+	if p.leaders.HasSeveralGroups(first) { // a group may have fewer members than there are servers
 		most = min(most, 1)
 	}
 	for _, server := range append([]sim.ProcID{first}, p.after(first, voters&^faults.SideOf(first))...)[:most] {
-		if n := p.node(server); !n.role.NoFailover && !n.isSpared() && !p.spares(server, fault) {
+		if n := p.node(server); !n.role.NoFailover && !n.isSpared() && !p.nemesis.Excepts(server, fault) {
 			o.side |= faults.SideOf(server)
 		}
 	}
@@ -131,13 +131,6 @@ func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
 		p.node(server).CancelRestart()
 	}
 	return o
-}
-
-// hasSeveralGroups reports whether the log or a library has named several Raft groups for the kind of a server.
-func (w *world) hasSeveralGroups(server sim.ProcID) bool {
-	role := w.node(server).role
-	groups := slices.DeleteFunc(slices.Clone(w.setups.groups), func(g groupLeader) bool { return g.cluster != role.RaftCluster() })
-	return role.LogsGroup() || len(groups) > 1
 }
 
 func (p *player) endOutage(o outage) {
@@ -236,7 +229,7 @@ func (p *player) findNoFailover(o outage) {
 
 // addMinorityEvidence says whether a run with faults has checked that rule, and why none can.
 func (w *world) addMinorityEvidence(c *evidence.Counts) {
-	if !slices.ContainsFunc(w.servers(), func(n *node) bool { return len(n.raftCluster()) >= clusterfile.FewestWithSpare }) {
+	if !slices.ContainsFunc(w.stage.Servers, w.leaders.HasSpare) {
 		return
 	}
 	need := evidence.Need{Name: "fault-tolerance", Text: "service while a minority is out", Optional: true}

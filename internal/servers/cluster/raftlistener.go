@@ -28,6 +28,8 @@ func (l *raftListener) StartsAfter(index uint64) {
 	}
 }
 
+func (l *raftListener) Leads(group uint64) { l.node.world.leaders.LibraryLeads(l.node.Proc, group) }
+
 func (l *raftListener) Runs(function string) {
 	if l.calls == nil {
 		l.calls = map[string][]uint64{}

@@ -1,6 +1,6 @@
 package cluster
 
-// The rounds of the profile races. Each begins a phase in which holds.go catches goroutines of one server, the victim. It then changes
+// The rounds of the profile races. Each begins a phase in which package holds catches goroutines of one server, the victim. It then changes
 // the state of that server, and releases them before anything can repair what they do. At last a leader shows the harm to the clients.
 // The steps depend only on the lines of the case, and not on what the search has learned.
 
@@ -30,7 +30,7 @@ func (p *player) playRound(line sim.Disturbance) (isComplete bool) {
 		return false
 	}
 	p.sleep(p.holdTrial.delayOf(number))
-	p.holds.waiting = slices.DeleteFunc(p.nemesis.HoldsOf(number), p.holdTrial.drops)
+	p.holds.BeginRound(slices.DeleteFunc(p.nemesis.HoldsOf(number), p.holdTrial.drops))
 	r.calmDown(p.leader())
 	switch line.Key.Purpose() {
 	case nemesis.PurposeRaceTerm:
@@ -46,7 +46,7 @@ func (p *player) playRound(line sim.Disturbance) (isComplete bool) {
 	case nemesis.PurposeRaceStop:
 		isComplete = r.shutDown()
 	}
-	p.endPhase()
+	p.holds.EndPhase()
 	p.openGate()
 	p.cut(0)
 	r.goOn()
@@ -68,7 +68,7 @@ func (r round) calmDown(leader sim.ProcID) { r.setClocks(r.Setup, leader, 0) }
 // beginPhase also lets the search learn from the servers whose work is known then.
 func (r round) beginPhase(victim sim.ProcID, phase nemesis.Phase) {
 	leader, voters := r.leader(), r.voters()
-	r.watchGaps(victim, func(server sim.ProcID) nemesis.Phase {
+	r.holds.BeginPhase(victim, func(server sim.ProcID) nemesis.Phase {
 		isSteady := phase == nemesis.Leading || phase == nemesis.Following
 		switch {
 		case r.isCutShort(), !voters.Has(server):
@@ -85,19 +85,14 @@ func (r round) beginPhase(victim sim.ProcID, phase nemesis.Phase) {
 	})
 }
 
-// hasCaught reports whether a goroutine is held in this phase.
-func (r round) hasCaught() bool {
-	return slices.ContainsFunc(r.holds.armed, func(a armedHold) bool { return a.held > 0 })
-}
-
 // goOn releases the goroutines in two turns, and gives them the time to act.
 func (r round) goOn() {
-	for _, n := range r.servers() {
-		if n.letGoOn(func(held *heldGoroutine) bool { return held.hold.IsFirst }) {
+	for _, server := range r.stage.Servers {
+		if r.holds.ReleaseFirst(server) {
 			r.sleep(r.moment())
 		}
 	}
-	if r.releaseAll() {
+	if r.holds.ReleaseAll() {
 		r.sleep(r.moment())
 	}
 }
@@ -124,7 +119,7 @@ func (r round) request(request workload.Request, patience time.Duration) bool {
 	r.offered = append(r.offered, &request)
 	r.wait(patience, request.HasEnded)
 	if request.IsAnswered() && request.IsWrite {
-		r.duringHolds(func(held *heldGoroutine) { held.meanwhile.writes++ })
+		r.holds.Acknowledged()
 	}
 	return request.IsAnswered()
 }
@@ -157,9 +152,9 @@ func (r round) work(victim sim.ProcID) {
 	r.sleep(r.timeout / 2)
 	if r.Has(nemesis.ToSnapshot) {
 		r.beginPhase(victim, nemesis.Loaded)
-		r.writeMany(r.hasCaught)
+		r.writeMany(r.holds.HasCaught)
 	}
-	r.endPhase()
+	r.holds.EndPhase()
 }
 
 // writeMany writes until there is a sign of a snapshot. Such signs can be false, so it makes enough writes for a small threshold.
@@ -203,14 +198,14 @@ func (r round) third(one, other sim.ProcID) sim.ProcID {
 func (r round) help(chosen, away sim.ProcID) bool {
 	isElected := r.elected(faults.SideOf(away))
 	r.beginPhase(chosen, nemesis.Campaigning)
-	r.helpWithout(r.Setup, chosen, faults.SideOf(away), r.hasCaught)
-	if r.hasCaught() {
+	r.helpWithout(r.Setup, chosen, faults.SideOf(away), r.holds.HasCaught)
+	if r.holds.HasCaught() {
 		r.setClocks(r.Setup, chosen, slowClock)
 		r.sleep(r.moment())
 	} else if isElected() {
 		r.calmDown(r.leader())
 	}
-	r.endPhase()
+	r.holds.EndPhase()
 	return isElected()
 }
 
@@ -287,16 +282,16 @@ func (r round) install() bool {
 	r.work(victim)
 	r.cut(faults.SideOf(victim))
 	r.beginPhase(0, nemesis.Loaded)
-	r.writeMany(r.hasCaught)
+	r.writeMany(r.holds.HasCaught)
 	r.beginPhase(victim, nemesis.CatchingUp)
 	r.endCut()
-	r.wait(2*r.timeout, r.hasCaught)
+	r.wait(2*r.timeout, r.holds.HasCaught)
 	r.sleep(r.moment())
-	r.node(victim).noteForHolds("was cut off and came back", false)
+	r.holds.Did(victim, "was cut off and came back")
 	r.beginPhase(0, nemesis.Leading) // a snapshot may have fallen into the first work, and would then pass for a part of each write
 	r.writeLater()
 	r.sleep(r.timeout / 2)
-	r.endPhase()
+	r.holds.EndPhase()
 	r.goOn()
 	return r.show(victim, r.leader())
 }
@@ -316,11 +311,11 @@ func (r round) shutDown() bool {
 	n.terminate(time.Millisecond)
 	n.setAlarm()
 	r.wait(time.Duration(r.Times)*r.moment(), hasExited)
-	if r.hasCaught() { // the rest of the server works on
+	if r.holds.HasCaught() { // the rest of the server works on
 		r.offer(r.writeOf(1))
 		r.wait(r.timeout/2, hasExited)
 	}
-	r.endPhase()
+	r.holds.EndPhase()
 	r.goOn()
 	r.wait(grace(r.file), hasExited)
 	r.wait(r.recovery(), func() bool { return view{r.world}.Ready(victim) })

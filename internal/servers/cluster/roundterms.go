@@ -80,7 +80,7 @@ func (r round) bringBack(old, successor sim.ProcID) {
 		r.sleep(2 * r.timeout)
 	}
 	r.calmDown(successor)
-	r.endPhase()
+	r.holds.EndPhase()
 }
 
 // changeTermOfFollower lets only the victim hear of a write. The next leader lacks that write, unless the victim has it in time.
@@ -89,7 +89,7 @@ func (r round) changeTermOfFollower() bool {
 	r.mute(old, r.others(old)&^faults.SideOf(victim))
 	r.beginPhase(victim, nemesis.Following)
 	r.offer(r.writeOf(0))
-	r.endPhase()
+	r.holds.EndPhase()
 	r.isolate(old)
 	if !r.helpAnyOf(r.third(victim, old), old) {
 		return false
@@ -116,7 +116,7 @@ func (r round) overtakeCandidate() bool {
 	r.request(r.writeOf(0), r.timeout)
 	r.isolate(old)
 	hasWon := r.help(victim, old)
-	if !r.node(victim).holdsAny() {
+	if !r.holds.HoldsAny(victim) {
 		return hasWon && r.readAll(r.leader())
 	}
 	if hasWon { // it may not know yet that the write is committed
@@ -172,9 +172,9 @@ func (r round) askTwice() bool {
 	r.separate(firsts, seconds)
 	r.restart(second, faults.PurposeCrashAt)
 	r.beginPhase(victim, nemesis.Voting)
-	r.helpWithout(r.Setup, first, seconds, r.hasCaught)
-	hasCaught := r.hasCaught()
-	r.endPhase()
+	r.helpWithout(r.Setup, first, seconds, r.holds.HasCaught)
+	hasCaught := r.holds.HasCaught()
+	r.holds.EndPhase()
 	if hasCaught {
 		r.helpWithout(r.Setup, second, firsts, nil)
 		r.calmDown(r.leader())

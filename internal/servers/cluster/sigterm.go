@@ -51,7 +51,7 @@ func (n *node) terminate(down time.Duration) {
 	n.life.stopping, n.life.down, n.life.ready = true, down, false
 	w.unsettle(0)
 	w.note(n.Proc, kind.Signalled, "gets SIGTERM", "signal", "SIGTERM", "mark", 1)
-	n.noteForHolds("got SIGTERM", false)
+	w.holds.Did(n.Proc, "got SIGTERM")
 	n.life.process.Signal(native.SIGTERM)
 	n.beginGrace()
 }
@@ -67,7 +67,7 @@ func grace(f *clusterfile.File) time.Duration { return min(10*f.Timeout, f.Recov
 // endGrace kills a process that still runs after SIGTERM.
 func (n *node) endGrace() {
 	w, id := n.world, lifeID{server: n.Proc, life: n.lives}
-	if n.letGoOn(anyHeld) { // a hold must not use up that time
+	if w.holds.Release(n.Proc) { // a hold must not use up that time
 		n.beginGrace()
 		return
 	}

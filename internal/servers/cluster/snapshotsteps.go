@@ -6,7 +6,7 @@ import "raftsim/internal/run/kind"
 func (n *node) snapshotStep(step kind.SnapshotStep, index uint64) {
 	n.countSnapshot(step, index)
 	n.seeSnapshotStep(step)
-	n.noteSnapshotForHolds(step)
+	n.world.holds.SnapshotStep(n.Proc, step)
 	if step == kind.SnapshotBegins || step == kind.SnapshotTaken {
 		n.world.workload.Bulk.KeepRecent()
 	}

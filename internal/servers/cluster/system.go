@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/leaders"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios"
@@ -244,7 +245,7 @@ func ownRules() []checker.Rule {
 		{Property: checker.Liveness, Name: ruleNoExit, Doc: "A server that begins to stop after SIGTERM can end; one could not, even without faults, clients and peers."},
 		{Property: checker.Liveness, Name: workload.LeaseNeverEnds, Doc: "After the faults a lease expires; the servers refused its lock for much longer than ttl."},
 		{Property: checker.Linearizability, Name: workload.LeaseEndedEarly, Doc: "A lease lasts for ttl from the call that acquired or renewed it; its holder lost it sooner."},
-		{Property: checker.ElectionSafety, Name: ruleTwoLeaders},
+		{Property: checker.ElectionSafety, Name: leaders.RuleTwoLeaders},
 		{Property: checker.Linearizability, Name: "not-linearizable"},
 		{Property: checker.Linearizability, Name: workload.WrongPosition, Doc: "Each revision, offset, id or fencing token has one write, and they rise with real time; two responses contradict that."},
 		{Property: checker.Linearizability, Name: workload.WrongWatch, Doc: "A watch gets each change from its start on, once and in order, and no other event."},

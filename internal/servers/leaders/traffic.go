@@ -1,4 +1,4 @@
-package cluster
+package leaders
 
 // Without the key leads or a known library, raftsim guesses the leader from the writes between servers. It reads no byte of them.
 // A guess only aims faults. There are two signs:

@@ -1,0 +1,27 @@
+package cluster
+
+import (
+	"raftsim/internal/engine/native"
+	"raftsim/sim"
+)
+
+// view is what the other packages see of a world. Each has an interface Cluster with the methods that it needs.
+// Those for only one package are in the file of its name.
+type view struct{ *world }
+
+func (v view) Now() sim.Time            { return v.stage.Kernel.Now() }
+func (v view) Ready(id sim.ProcID) bool { return v.Up(id) && v.node(id).life.ready }
+func (v view) Serves() bool             { return v.workload.Serves() }
+func (v view) Answers() uint64          { return v.workload.Answers() }
+func (v view) HasFormed() bool          { return v.window.formed() }
+func (v view) FaultsSoFar() uint64      { return v.faultsSoFar() }
+
+func (v view) Process(id sim.ProcID) *native.Process {
+	if !v.Up(id) {
+		return nil
+	}
+	return v.node(id).life.process
+}
+
+func (v view) WakeProcess(id sim.ProcID)     { v.node(id).wake() }
+func (v view) Queue(timed []sim.Disturbance) { v.queue(timed) }
