@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -20,14 +21,20 @@ func (v Violation) Identity() string {
 	return v.Signature() + markSeparator + v.Mark
 }
 
-// HasIdentity reports whether a violation has an identity, had it in an earlier version, or has a cause with it.
-// ClockMark does not count, because only a further run can add it.
+// HasIdentity reports whether a violation has an identity, had it in the last release, or has a cause or a Bare one with it.
+// ClockMark does not count, because only a further run can add it. A standstill without faults is also one of its rule.
 func (v Violation) HasIdentity(identity string) bool {
 	identity = WithoutClock(identity)
-	others := []string{v.Former, v.Previous, v.Earlier, v.MissingSync.Identity, v.Race.Identity}
+	others := []string{v.Bare, v.MissingSync.Identity, v.Race.Identity}
+	if rule, isCalm := strings.CutSuffix(cmp.Or(v.Bare, v.Identity()), markSeparator+CalmMark); isCalm {
+		others = append(others, rule)
+	}
 	isOther := slices.Contains(others, identity) || strings.Contains(v.Older, "\t"+identity+"\n")
 	return identity != "" && isOther || identity == WithoutClock(v.Identity())
 }
+
+// CalmMark is the mark of a standstill in a run without faults.
+const CalmMark = "without faults"
 
 // ClockMark ends the mark of a violation that goes away with true clocks.
 const ClockMark = "with a stopped or wrong clock"

@@ -93,14 +93,10 @@ type Violation struct {
 	// Mark tells this violation from others of its rule in a few words: "put answered too much". It has no
 	// values that vary between runs of one bug, such as times, indexes, servers or lines. It may be empty.
 	Mark string
-	// Former is the identity that commit 42a42530 gave this violation, or "" if that is the same. Lists, stores and
-	// seed files of that time have it. Several findings can have one former identity.
-	Former string
-	// Previous is like Former, for commit 7ad81bb7. Go tests have one, and wrong responses after a wiped disk.
-	Previous string `json:",omitempty"`
-	// Earlier is like Former, for commit 57fe1b96. Its rule can be another one. Even an exact entry for it covers the violation.
-	Earlier string `json:",omitempty"`
-	// Older is like Earlier, for all later releases. Each line has a commit, a tab and an identity.
+	// Bare is the identity by the log or by the missed deadline alone, if the simulator knows more: a file that a power loss broke,
+	// a signal, or the locks of a standstill. Otherwise it is "".
+	Bare string `json:",omitempty"`
+	// Older has the names that a release gave to this violation, if they differ. Each line has a commit, a tab and an identity.
 	Older string `json:",omitempty"`
 	// MissingSync is the cause, if an experiment with real servers has found one.
 	MissingSync MissingSync `json:",omitzero"`

@@ -99,6 +99,9 @@ func Example_next() {
 }
 `
 
+// hasOldName is what a campaign says beside the replacement of an entry that it cannot translate.
+const hasOldName = "has a name of an older release"
+
 func TestKnownEntriesOfTests(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{"a_test.go": hiddenFailures})
@@ -114,6 +117,10 @@ func TestKnownEntriesOfTests(t *testing.T) {
 		simrun(t, cli.ExitPass, test+name+" --env VARIANT=a")
 		simrun(t, cli.ExitViolation, test+name+" --env VARIANT=b")
 		writeKnown(fmt.Sprintf("finding = %q", "TEST/"+former))
+		if name == "Prints" { // its old name does not say which failure it was
+			simrun(t, cli.ExitViolation, test+name+" --env VARIANT=a", hasOldName)
+			continue
+		}
 		simrun(t, cli.ExitPass, test+name+" --env VARIANT=a")
 	}
 

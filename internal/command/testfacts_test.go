@@ -34,7 +34,7 @@ func failingCallNamesTheFailure(t *testing.T) {
 	}
 	const older = `finding = 'TEST/failed: TestCallBare: t.FailNow(): heartbeat, in mine'`
 	writeKnown(older, `finding = 'TEST/failed: TestCallFatal: write("heartbeat"), in mine'`)
-	simrun(t, cli.ExitPass, sorted+"-run CallBare|CallFatal --known known.toml")
+	simrun(t, cli.ExitViolation, sorted+"-run CallBare|CallFatal --known known.toml", "known.toml:1 "+hasOldName, "no leader, in mine")
 	writeKnown(older + "\nversion = 2")
 	simrun(t, cli.ExitViolation, sorted+"-run CallBare --known known.toml")
 }

@@ -41,10 +41,10 @@ func TestOtherLinesDoNotNameABareCall(t *testing.T) {
 		writeKnown(regexp.MustCompile(`finding = .*`).FindString(out))
 		simrun(t, cli.ExitPass, test+" --env REASON=slow --env NOISE=closed")
 		simrun(t, cli.ExitViolation, test+" --env REASON=lost --env NOISE=saved")
-		for _, old := range []string{"", ": " + previous + ", in mine"} {
-			writeKnown("finding = 'TEST/failed: Test" + name + old + "'")
-			simrun(t, cli.ExitPass, test+" --env REASON=slow --env NOISE=saved")
-		}
+		writeKnown("finding = 'TEST/failed: Test" + name + "'")
+		simrun(t, cli.ExitPass, test+" --env REASON=slow --env NOISE=saved")
+		writeKnown("finding = 'TEST/failed: Test" + name + ": " + previous + ", in mine'")
+		simrun(t, cli.ExitViolation, test+" --env REASON=slow --env NOISE=saved", hasOldName)
 	}
 }
 
@@ -95,10 +95,7 @@ func TestSpecsOfGinkgoAreSubtests(t *testing.T) {
 			}
 			if module == v1 { // it ran before its specs had names
 				writeKnown("finding = 'TEST/stuck: TestSuite: does not end, in mine'", "finding = 'TEST/failed: TestSuite: suite.go, in mine'")
-				simrun(t, cli.ExitPass, "test --known known.toml --env VARIANT=hang,append",
-					"is broad, and can hide new bugs", `finding = "TEST/failed: TestSuite/a_log_appends`)
-				simrun(t, cli.ExitPass, "test --known known.toml --shrink 0 --env VARIANT=append --store store")
-				simrun(t, cli.ExitViolation, "report store", "a broad known entry hides")
+				simrun(t, cli.ExitViolation, "test --known known.toml --shrink 0 --env VARIANT=append", hasOldName, `finding = "TEST/failed: TestSuite/a_log_appends`)
 			}
 		})
 	}

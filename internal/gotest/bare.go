@@ -29,8 +29,6 @@ type bareCall struct {
 	by        writer
 	stops     bool
 	said      string // the lines for the mark
-	saidByAny string // those of names.CommitA7cda2a8, which knew the goroutine only of messages
-	isPassed  bool   // saidByAny is complete
 	message   string // the whole one that ends with said, or ""
 	around    string // the lines of the test directly before and after the call, from any goroutine
 	next      moment // of the first line after the call
@@ -74,17 +72,16 @@ func (s sinceFailure) afterCall(at callSite, by writer) sinceFailure {
 func (j *judge) beginBare(l Line) {
 	since := j.since[l.Test]
 	call := bareCall{test: l.Test, at: l.call, goroutine: l.goroutine, by: l.by, stops: l.stops, around: since.text}
-	call.saidByAny = cmp.Or(since.by[l.goroutine], since.by[0])
 	call.said = since.own[l.by].text
 	if l.by == unknownWriter {
-		call.said = call.saidByAny
+		call.said = cmp.Or(since.by[l.goroutine], since.by[0])
 	}
 	if call.said != "" && strings.Contains(j.said[l.Test], call.said) {
 		call.message = j.said[l.Test]
 	}
 	switch {
 	case j.suite.hasReported && l.Test == j.suite.test && !j.hasOpenSubtest(l.Test):
-		j.endSuite(call)
+		j.suite.hasReported = false // Ginkgo ends with this call, after it has reported each failing spec
 	case !j.repeats(call):
 		call.order = j.order.now()
 		j.bare = &call
@@ -148,12 +145,6 @@ func (j *judge) endBare(next Line) {
 		}
 	}
 	isOfOther := next.Action == "" && next.goroutine != 0 && next.goroutine != call.goroutine
-	if !call.stops && !isOfOther && !call.isPassed {
-		call.isPassed = true
-		if isMessage {
-			call.saidByAny += next.Text
-		}
-	}
 	if call.by != unknownWriter {
 		isOfOther = next.Action == "" && next.by != call.by && next.by != unknownWriter
 	}
@@ -166,13 +157,12 @@ func (j *judge) endBare(next Line) {
 		call.message += next.Text
 	}
 	j.bare = nil
-	f := failure{rule: ruleFailed, test: call.test, text: "it fails without a message", former: call.test, began: call.next, order: call.order}
+	f := failure{rule: ruleFailed, test: call.test, text: "it fails without a message", began: call.next, order: call.order}
 	if said := cmp.Or(call.said, call.around); said != "" { // a helper may print in place of t.Error
 		f.text = "it fails after: " + strings.Join(strings.Fields(said), " ")
 	}
 	f.message = cmp.Or(call.message, fmt.Sprintf("%s:%d: %s", call.at.file, call.at.line, f.text))
-	f.mark, f.previous = j.markOfBare(*call, call.said), j.markOfBare(*call, call.around)
-	f.byNextLine = j.markOfBare(*call, call.saidByAny)
+	f.mark = joined(call.test, j.world.system.module.nameOf(call.at), wordsOf(call.said))
 	if j.endsSuite(*call) {
 		j.suite.whole = append(j.suite.whole, call.test)
 		j.suite.whyWhole = cmp.Or(j.suite.whyWhole, "a library calls t.Fail without a message")
@@ -185,10 +175,6 @@ func (j *judge) endBare(next Line) {
 func (j *judge) endsSuite(call bareCall) bool {
 	isInLibrary := j.world.system.module.sources[call.at.file] == nil
 	return isInLibrary && !call.stops && call.message == "" && !logged.MatchString(call.said)
-}
-
-func (j *judge) markOfBare(call bareCall, said string) string {
-	return joined(call.test, j.world.system.module.nameOf(call.at), wordsOf(said))
 }
 
 // hidesBareFuzzCall says why a run cannot pass even if its violations are known, or returns "". Calls of f.Fail and f.FailNow

@@ -56,7 +56,7 @@ func (w *world) Looks(text string) bool {
 	for i, g := range stuck {
 		others := slices.DeleteFunc(slices.Clone(stuck), func(other *dump.Goroutine) bool { return other.Test != g.Test })
 		wait := "deadlock: " + explainAround(all, others...)
-		f := failure{rule: ruleStuck, text: j.withTimeout(wait, "Waiting on"), message: wait, mark: markOfStuck, former: j.testOf(g), stacks: text}
+		f := failure{rule: ruleStuck, text: j.withTimeout(wait, "Waiting on"), message: wait, mark: markOfStuck, stacks: text}
 		if len(others) == 1 {
 			f.cause = causeOfWait(g)
 		}
@@ -68,7 +68,6 @@ func (w *world) Looks(text string) bool {
 			j.findEnd(f)
 			return true
 		case g.ID == 1 && strings.HasPrefix(j.current(), "Example"):
-			f.former = j.current()
 			j.findStuckIn(j.soleTest(), f)
 		case len(tests) == len(others): // or else it is not known yet which of the parallel subtests are stuck
 			j.findStuckIn(tests, f)
@@ -78,7 +77,7 @@ func (w *world) Looks(text string) bool {
 		test := j.testOf(c[0])
 		if tests := j.innermostOf(test); c.Lacks() == 0 && len(tests) == 1 && !slices.Contains(j.watch.culprits, tests[0]) {
 			f := deadlockOf(c, test, text)
-			f.formerRule, f.former, f.message, f.text = ruleStuck, test, f.text, j.withTimeout(f.text, "Waiting on")
+			f.message, f.text = f.text, j.withTimeout(f.text, "Waiting on")
 			j.endMessage()
 			j.find(f)
 			j.watch.culprits = append(j.watch.culprits, tests[0])

@@ -48,7 +48,7 @@ func (j *judge) end(exit native.Exit) (ending, error) {
 		return e, exit.Err
 	case limit != nil:
 		e.culprits = j.soleTest()
-		j.findEnd(failure{rule: ruleStuck, text: limit.Error(), mark: markOfLimit(limit.Limit), former: topLevel(j.current()), stacks: limit.Stacks})
+		j.findEnd(failure{rule: ruleStuck, text: limit.Error(), mark: markOfLimit(limit.Limit), stacks: limit.Stacks})
 	case errors.Is(exit.Err, native.ErrDeadlock):
 		e.culprits = j.watch.culprits
 	case errors.Is(exit.Err, native.ErrStuck):
@@ -168,7 +168,7 @@ const markOfStuck = "does not end"
 
 // findStuck adds a violation for each test that runs at the timeout, and returns these tests.
 func (j *judge) findStuck(text, stacks string) []string {
-	f := failure{rule: ruleStuck, text: text, mark: markOfStuck, former: topLevel(j.current()), stacks: "goroutine " + stacks, isCostly: j.isCostly()}
+	f := failure{rule: ruleStuck, text: text, mark: markOfStuck, stacks: "goroutine " + stacks, isCostly: j.isCostly()}
 	tests := innermost(j.running, j.open) // the others wait for their subtests
 	if len(tests) == 0 {
 		tests = innermost(j.running, j.running)
@@ -185,7 +185,7 @@ func (j *judge) findStuck(text, stacks string) []string {
 
 func (j *judge) findExit(code int) {
 	line := j.last.Text
-	f := failure{rule: ruleExited, mark: fmt.Sprint("exit code ", code), former: logs.WordsOfLine(line)}
+	f := failure{rule: ruleExited, mark: fmt.Sprint("exit code ", code)}
 	if j.ended {
 		line = j.afterEnd
 	} else if j.last.Action != "" { // it is a line of package testing

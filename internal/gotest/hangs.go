@@ -52,11 +52,10 @@ func (j *judge) findHangs(all dump.Goroutines, stacks string) {
 			continue
 		}
 		text := "test timed out after " + hangsAfter.String() + ", as in go test: " + explainAround(all, waiting...)
-		f := failure{rule: ruleStuck, text: j.withTimeout(text, "The flag -timeout 1h"), message: text, mark: markOfStuck, former: j.testOf(g), stacks: stacks, isCostly: j.isCostly()}
+		f := failure{rule: ruleStuck, text: j.withTimeout(text, "The flag -timeout 1h"), message: text, mark: markOfStuck, stacks: stacks, isCostly: j.isCostly()}
 		if tests := j.innermostOf(j.testOf(g)); len(tests) > 0 {
 			j.findStuckIn(tests, f)
 		} else if g.ID == 1 && strings.HasPrefix(j.current(), "Example") {
-			f.former = j.current()
 			j.findStuckIn(j.soleTest(), f)
 		} else if len(j.open) == 0 { // TestMain
 			j.findEnd(f)

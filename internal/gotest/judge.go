@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/check/names"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
 	"raftsim/sim"
@@ -26,7 +25,6 @@ type judge struct {
 	hasRace  bool
 	suite    suite
 	order    *order
-	found    string // the identity of the last violation
 	changed  moment // when a test has last begun or ended
 
 	tail          []string            // the last lines since that test began
@@ -209,16 +207,12 @@ func (j *judge) endSilence() {
 		return
 	}
 	j.silent = ""
-	f := failure{rule: ruleFailed, test: test, text: "it fails without a message", mark: test, former: test}
-	if l := j.beforeSilence; l.Action == "" && l.Test == test { // a helper may print in place of t.Error
-		f.byNextLine = joined(test, wordsOf(l.Text))
-		if l.by == j.silentBy {
-			f.text, f.mark = "it fails after: "+strings.TrimSpace(l.Text), f.byNextLine
-		}
+	f := failure{rule: ruleFailed, test: test, text: "it fails without a message", mark: test}
+	if l := j.beforeSilence; l.Action == "" && l.Test == test && l.by == j.silentBy { // a helper may print in place of t.Error
+		f.text, f.mark = "it fails after: "+strings.TrimSpace(l.Text), joined(test, wordsOf(l.Text))
 	}
 	f.message = wrongOutputIn(j.afterSilence)
 	if got := outputOfExample(j.afterSilence); f.message != "" {
-		f.previous, f.byNextLine = cmp.Or(f.byNextLine, f.mark), ""
 		f.mark = joined(test, wordsOf("got "+got))
 	}
 	j.find(f)
@@ -228,10 +222,7 @@ func (j *judge) endSilence() {
 type failure struct {
 	rule, test, text string
 	message          string // for people, if text lacks a part
-	mark, former     string // see marks.go
-	previous         string // the mark in names.Commit7ad81bb7, or ""
-	byNextLine       string // the mark in names.CommitA7cda2a8, which took the lines of any goroutine, or ""
-	formerRule       string // if it is not rule
+	mark             string // see marks.go
 	stacks           string // replace those in the log
 	isGrouped        bool   // they have the form of dump.GroupStacks
 	calls            string // for the fingerprint
@@ -304,17 +295,9 @@ func (j *judge) find(f failure) {
 	if f.rule != rulePanicked { // that mark has the function, with its package
 		v.Mark = inPackage(v.Mark, j.world.system.Package.Name)
 	}
-	if f.rule != rulePanicked && (!isOfGoroutines(v) || f.formerRule != "") {
-		names.Set(&v, names.Commit42a42530, formerIdentity(f))
-	}
-	names.Set(&v, names.Commit7ad81bb7, j.previousIdentity(f))
-	if f.byNextLine != "" && f.byNextLine != f.mark {
-		names.Set(&v, names.CommitA7cda2a8, j.identityOf(f.rule, f.byNextLine))
-	}
 	if f.order == nil {
 		f.order = j.order.beforePanic(f.goroutine)
 	}
 	j.order.tell(f.order, v.Detail)
-	j.found = v.Identity()
 	j.world.find(v, withoutColours(excerpt), f.stacks)
 }

@@ -4,8 +4,7 @@ package gotest
 //
 //	TestVote: t.Fatal(err): address in use, in example.org/raft
 //
-// It has no line number and no value, which change while the bug stays. Commit 2b2c81b5 had shorter marks, each for several
-// failures. No mark of today has such a form, so only the entries of that time cover all those failures.
+// It has no line number and no value, which change while the bug stays.
 
 import (
 	"cmp"
@@ -14,35 +13,10 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/checker"
 	"raftsim/internal/crash/logs"
-	"raftsim/sim"
 )
 
 func inPackage(mark, name string) string { return mark + ", in " + name }
-
-// formerIdentity returns the name of a failure in names.Commit42a42530.
-func formerIdentity(f failure) string {
-	return listedIdentity(cmp.Or(f.formerRule, f.rule), logs.Shortened(f.former))
-}
-
-// previousIdentity returns the name of a failure in names.Commit7ad81bb7.
-func (j *judge) previousIdentity(f failure) string {
-	if f.previous == "" || f.previous == f.mark {
-		return ""
-	}
-	return j.identityOf(f.rule, f.previous)
-}
-
-// identityOf returns the identity of a failure with this mark, as a list has it.
-func (j *judge) identityOf(rule, mark string) string {
-	return listedIdentity(rule, inPackage(logs.Shortened(mark), j.world.system.Package.Name))
-}
-
-func listedIdentity(rule, mark string) string {
-	mark = strings.Join(strings.Fields(sim.Printable(mark)), " ")
-	return checker.Violation{Property: checker.Test, Rule: rule, Mark: mark}.Identity()
-}
 
 // joined puts a colon between the parts that are not empty.
 func joined(parts ...string) string {
@@ -53,21 +27,17 @@ func joined(parts ...string) string {
 func wordsOf(message string) string { return logs.Words(strings.ReplaceAll(message, "=", " ")) }
 
 // assertionOf names a failing call by its line of source, which outlasts changes of other lines, and by the lines of its message.
-func (m *moduleCopy) assertionOf(message []string) (now, former string) {
+func (m *moduleCopy) assertionOf(message []string) string {
 	at, first := siteOf(message[0]), logged.FindStringSubmatch(message[0])[3]
 	whole := first + strings.Join(message[1:], "")
 	source, _ := m.line(at.file, at.line)
 	if source == "" {
-		return wordsOf(whole) + ", in " + at.file, logs.Words(whole) + ", in " + at.file
+		return wordsOf(whole) + ", in " + at.file
 	}
-	now, former = m.nameOf(at), source
-	if words := logs.Words(first); !strings.Contains(source, `"`) || strings.Contains(source, "err") {
-		former = joined(source, words)
+	if strings.Contains(source, `"`+whole+`"`) { // the source says it all
+		return m.nameOf(at)
 	}
-	if !strings.Contains(source, `"`+whole+`"`) { // the source does not say it all
-		now = joined(now, wordsOf(whole))
-	}
-	return now, former
+	return joined(m.nameOf(at), wordsOf(whole))
 }
 
 // siteOf returns the call that has written the first line of a message.

@@ -20,8 +20,7 @@ type message struct {
 	test  string
 	by    writer
 	lines []string
-	// next is the first message of the test after the marker, from any goroutine. It names the failure if by is unknown, and
-	// it did so up to names.CommitA7cda2a8.
+	// next is the first message of the test after the marker, from any goroutine. It names the failure if by is unknown.
 	next  []string
 	began moment
 	order *snapshot
@@ -116,10 +115,7 @@ func (j *judge) findMessage(m *message) {
 			return
 		}
 	}
-	f.mark, f.former = j.marksOf(m.test, m.lines)
-	if !slices.Equal(m.next, m.lines) {
-		f.byNextLine, f.former = j.marksOf(m.test, m.next)
-	}
+	f.mark = j.markOf(m.test, m.lines)
 	j.find(f)
 }
 
@@ -148,10 +144,9 @@ func withoutTrace(lines []string) string {
 	return strings.Join(kept, " ")
 }
 
-func (j *judge) marksOf(test string, message []string) (now, former string) {
+func (j *judge) markOf(test string, message []string) string {
 	if len(message) == 0 {
-		return test, test
+		return test
 	}
-	now, former = j.world.system.module.assertionOf(j.world.withoutInputs(message))
-	return test + ": " + now, test + ": " + former
+	return test + ": " + j.world.system.module.assertionOf(j.world.withoutInputs(message))
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/check/names"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
 )
@@ -16,7 +15,6 @@ type suite struct {
 	test        string
 	hasReported bool      // a failure, so Ginkgo will call t.Fail at the end
 	broken      *snapshot // at the first failure of the current spec, which Ginkgo reports only after the clean-up
-	reports     []string  // the identities of the failures that Ginkgo has reported
 	unreported  []string  // the tests that ran at a failure which Ginkgo has yet to report
 	whole       []string  // the tests that ran when a suite began which does not report its specs
 	whyWhole    string
@@ -52,7 +50,6 @@ func (j *judge) followSpec(l Line) {
 	case actionReported:
 		j.endMessage()
 		s.test, s.hasReported, s.broken, s.unreported = l.Test, true, nil, nil
-		s.reports = append(s.reports, j.found)
 	}
 }
 
@@ -80,16 +77,13 @@ func (s *suite) noteOn(test string) string {
 	return s.whyWhole + ", so the suite is one test, and one failure can hide others"
 }
 
-// rename takes a failure that may have ended the program in the suite. All such failures once had the name of the suite. Now
-// none has just that name, or else its known entry would cover all specs.
+// rename takes a failure that may have ended the program in the suite. No failure gets just the name of the suite, because
+// its known entry would seem to cover all specs.
 func (s *suite) rename(f failure) failure {
 	rest, hasName := strings.CutPrefix(f.mark, f.test)
-	switch {
-	case s.test == "" || !hasName || f.rule != ruleStuck && f.rule != ruleExited:
-	case f.test == s.test:
-		f.previous, f.mark = f.mark, joined(f.test, "outside its specs")+rest
-	case isInside(f.test, s.test):
-		f.previous = s.test + rest
+	endsProgram := f.rule == ruleStuck || f.rule == ruleExited
+	if s.test != "" && f.test == s.test && hasName && endsProgram {
+		f.mark = joined(f.test, "outside its specs") + rest
 	}
 	return f
 }
@@ -103,18 +97,6 @@ func (j *judge) findRecovered(test string) {
 		j.find(f)
 	}
 	j.tail = j.tail[:0] // these lines say nothing about the end of the program
-}
-
-// endSuite takes the call of t.Fail with which Ginkgo ends. That was once the only finding of all failing specs.
-func (j *judge) endSuite(call bareCall) {
-	j.suite.hasReported = false
-	previous := j.identityOf(ruleFailed, j.markOfBare(call, call.around))
-	all := j.world.stage.Findings.All()
-	for i, v := range all {
-		if slices.Contains(j.suite.reports, v.Identity()) {
-			names.Set(&all[i], names.Commit7ad81bb7, previous)
-		}
-	}
 }
 
 // specRunner is in the name of the function that starts a goroutine for each part of a spec, in Ginkgo v2.

@@ -65,7 +65,7 @@
 // Ranges with the same first seed count once, also on different builds. A replay alone never proves a fix: a finding may have other bugs than those of its cases.
 // The first builds with a newer runtime ([Build.Runtime], [Build.Overlay]) count as builds that showed the finding, if the last ones with an older one do.
 //
-// A finding with a former identity ([Tally.Former]) begins with the state and the rate that earlier nights have given
+// A finding with a former identity ([Tally.FormerOf]) begins with the state and the rate that earlier nights have given
 // to that, until the programs change. Later ones are new, and an entry with the former identity is broad. The former identity then leaves the list of findings.
 //
 // # Verdict of a night

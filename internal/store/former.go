@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/internal/check/names"
+	"raftsim/internal/past/oldnames"
 )
 
 // NewestNaming counts the versions that have renamed findings, since stores record it.
@@ -36,15 +37,20 @@ func (m *memory) pastOf(former formerName) *track {
 }
 
 // formerNames returns the identities that earlier versions gave to the findings of a night.
-func (m *memory) formerNames(c *contents) map[string]formerName {
+func (m *memory) formerNames(c *contents, sights []sight) map[string]formerName {
 	var all Tally
 	for _, p := range c.plans {
 		all.Add(&Tally{Former: p.Tally.Former, Formers: p.Tally.Formers, Before: p.Tally.Before, Earlier: p.Tally.Earlier})
 	}
-	former := map[string]formerName{}
-	for _, identity := range slices.AppendSeq(slices.Collect(maps.Keys(all.Former)), maps.Keys(all.Before)) {
-		name, version := all.FormerOf(identity, func(name string, version int) bool { return m.pastOf(formerName{name, version}) != nil })
-		former[identity] = formerName{name, version}
+	former, naming := map[string]formerName{}, map[string]int{}
+	for identity, t := range m.tracks {
+		naming[identity] = t.Naming
+	}
+	for _, s := range sights {
+		if _, isDone := former[s.Identity]; !isDone {
+			name, version := all.FormerOf(s.Identity, naming)
+			former[s.Identity] = formerName{name, version}
+		}
 	}
 	for identity, earlier := range all.Earlier { // an edit has renamed a function of the finding
 		if at := slices.IndexFunc(earlier, func(name string) bool { return names.HasCallers(name) && m.tracks[name] != nil }); at >= 0 {
@@ -55,7 +61,12 @@ func (m *memory) formerNames(c *contents) map[string]formerName {
 }
 
 // FormerOf returns a former identity of a finding that nights of its version have shown, or else its newest one of version 0, or "".
-func (t *Tally) FormerOf(identity string, wasShown func(name string, version int) bool) (name string, version int) {
+// naming has the Finding.Naming of each finding that earlier nights have shown.
+func (t *Tally) FormerOf(identity string, naming map[string]int) (name string, version int) {
+	wasShown := func(name string, version int) bool {
+		its, isShown := naming[name]
+		return isShown && its <= version
+	}
 	if name, version := names.BeforeClock(identity); name != identity && wasShown(name, version) {
 		return name, version
 	}
@@ -67,6 +78,11 @@ func (t *Tally) FormerOf(identity string, wasShown func(name string, version int
 	for _, name := range append([]string{t.Former[identity]}, t.Formers[identity]...) {
 		if wasShown(name, 0) {
 			return name, 0
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(naming)) {
+		if wasShown(name, oldnames.LastTranslated) && oldnames.Became(name, identity) {
+			return name, oldnames.LastTranslated
 		}
 	}
 	return t.Former[identity], 0
@@ -153,6 +169,11 @@ func (m *memory) noteEarlier(c *contents) {
 			}
 		}
 	}
+}
+
+// isBroad reports whether an entry that has accepted the finding can also hide other ones.
+func (t *track) isBroad(e *Entry) bool {
+	return e.Finding == "" || (t.hadFormer || oldnames.Became(e.Finding, t.Identity)) && !t.isNamedBy(e)
 }
 
 // isNamedBy reports whether an entry has the identity of the finding, or one that covers no other bug than it used to.

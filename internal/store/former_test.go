@@ -97,6 +97,23 @@ func TestADeletedKeyKeepsThePastOfALostWrite(t *testing.T) {
 	keepsItsPast(t, "LIN/not-linearizable: a write was lost after a restart", "LIN/not-linearizable: a deleted key came back")
 }
 
+func TestAnOlderStoreGetsTodaysNames(t *testing.T) {
+	const old, today = "LIN/not-linearizable: get missed a write", "LIN/not-linearizable: get saw an old value"
+	for naming, want := range map[int]State{0: Known, 3: New} { // Raft cores still have the old name
+		s := newStore(t)
+		first, second := checkpoint(1, 1, 1, 10), checkpoint(2, 1, 1, 10)
+		first.show(old, "calm", 1, "")
+		second.show(today, "calm", 1, "")
+		first.Tally.Naming, second.Tally.Naming = naming, NewestNaming
+		must(t, s.Save(first))
+		must(t, s.Save(second))
+		h := history(t, s)
+		if f := h.Findings[0]; f.Identity != today || f.State != want || (len(h.Findings) == 1) != (want == Known) {
+			t.Errorf("version %d: got %+v", naming, h.Findings)
+		}
+	}
+}
+
 func keepsItsPast(t *testing.T, old, renamed string) {
 	s := newStore(t)
 	first, second := checkpoint(1, 1, 1, 10), checkpoint(2, 1, 1, 10)

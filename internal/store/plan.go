@@ -107,7 +107,7 @@ func (e Entry) key() Entry {
 // Named returns the part of the entry that names findings.
 func (e Entry) Named() names.Entry {
 	limits := names.Limits{Symptoms: names.Lines(e.Symptoms), Callers: names.Lines(e.Stacks)}
-	return names.Entry{Rule: e.Rule, Finding: e.Finding, Exact: e.Exact, Version: e.Version, Limits: limits, Checksums: e.Callers}
+	return names.Entry{Rule: e.Rule, Finding: e.Finding, Version: e.Version, Limits: limits, Checksums: e.Callers}
 }
 
 // Means reports whether the entry is about only one finding, and that has an identity. An edit can change the name of a finding

@@ -105,8 +105,9 @@ type sight struct {
 func (m *memory) add(i int, c *contents) (counting []Finding) {
 	m.shelf.add(c.cases)
 	clear(m.accepted)
-	seen, former := make(map[string][]sight), m.formerNames(c)
-	for _, s := range c.sights() {
+	sights := c.sights()
+	seen, former := make(map[string][]sight), m.formerNames(c, sights)
+	for _, s := range sights {
 		seen[s.Identity] = append(seen[s.Identity], s)
 		if m.tracks[s.Identity] == nil {
 			m.tracks[s.Identity] = m.newTrack(s.Identity, s.build, c.naming(), m.pastOf(former[s.Identity]))
@@ -280,7 +281,7 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	t.Entry = slices.MinFunc(sights, func(a, b sight) int {
 		return cmp.Or(trueFirst(a.entry == nil, b.entry == nil), trueFirst(a.entry != nil && a.entry.Finding != "", b.entry != nil && b.entry.Finding != ""))
 	}).entry
-	broad := t.Entry != nil && (t.Entry.Finding == "" || t.hadFormer && !t.isNamedBy(t.Entry))
+	broad := t.Entry != nil && t.isBroad(t.Entry)
 	isNews := t.State == New && !t.wasOpen
 	t.Counts = t.Entry == nil || t.State == BackAgain || isNews && broad
 }

@@ -24,9 +24,9 @@ type Tally struct {
 	Asked    map[string]uint64       `json:"-"`                 // by counter of a fault: how often it could have struck
 	Exempt   map[string]uint64       `json:"exempt,omitempty"`  // by exemption: runs that used it
 	Also     map[string]uint64       `json:"also,omitempty"`    // by identity: failing runs that had it, and count for another finding
-	Former   map[string]string       `json:"former,omitempty"`  // by identity: its name in version 0 of the names
+	Former   map[string]string       `json:"former,omitempty"`  // by identity: its name in version 0 of the names; only older checkpoints have it
 	Formers  map[string][]string     `json:"formers,omitempty"` // by identity: all such names, sorted, if it has had several
-	Earlier  map[string][]string     `json:"earlier,omitempty"` // by identity: its names in version 1, sorted
+	Earlier  map[string][]string     `json:"earlier,omitempty"` // by identity: its symptoms and older names, sorted
 	Before   map[string][]string     `json:"before,omitempty"`  // by identity: those of its last release, sorted
 	Callers  map[string]string       `json:"callers,omitempty"` // by identity: the checksums of a missing sync
 	Limits   map[string]names.Limits `json:"limits,omitempty"`  // by identity: what its runs have shown

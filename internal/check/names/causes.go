@@ -74,7 +74,7 @@ func EndlessWait(sites []LockSite) string {
 
 // RenameByLocks gives a standstill the mark of its locks. It is one finding, whichever request has first lacked a response.
 func RenameByLocks(v *checker.Violation, mark string) {
-	Rename(v, CommitA7cda2a8, mark)
+	v.Bare, v.Mark = v.Identity(), mark
 	if v.Rule == "no-final-reads" {
 		v.Rule = "no-progress"
 	}
@@ -116,8 +116,6 @@ type Frame struct {
 	// call counts only those of its own function that may have the same callee.
 	Call       int
 	IsIndirect bool
-
-	keepsTypes bool // see FormerMissingSync
 }
 
 // DiskCall is a call that has changed a file or a name.
@@ -203,19 +201,8 @@ var typeArguments = regexp.MustCompile(`\[.*\]`)
 // WithoutTypes writes the generic function in each line as a traceback does: "main.must[...]".
 func WithoutTypes(lines string) string { return typeArguments.ReplaceAllString(lines, "[...]") }
 
-// FormerMissingSync is MissingSync in Commit6242ed6b, which named a generic function by the end of its type arguments.
-func FormerMissingSync(c DiskCall) string {
-	c.Frames = slices.Clone(c.Frames)
-	for i := range c.Frames {
-		c.Frames[i].keepsTypes = true
-	}
-	return MissingSync(c)
-}
-
 func (f Frame) name() string {
-	if !f.keepsTypes {
-		f.Function = WithoutTypes(f.Function)
-	}
+	f.Function = WithoutTypes(f.Function)
 	return panicstack.NameWithClosure(strings.Replace(f.Function, f.Package, strings.ReplaceAll(f.Package, "-", "_"), 1)) // it cuts at a hyphen
 }
 

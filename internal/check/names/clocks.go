@@ -14,7 +14,7 @@ func RenameByClock(v *checker.Violation) {
 	if v.Mark != "" {
 		mark = v.Mark + ", " + mark
 	}
-	Set(v, Commit6f751d4e, cmp.Or(In(*v, Commit6f751d4e), v.Identity()))
+	set(v, Commit6f751d4e, cmp.Or(In(*v, Commit6f751d4e), v.Identity()))
 	v.Mark = mark
 }
 
@@ -30,7 +30,7 @@ func BeforeClock(name string) (former string, version int) {
 func withoutClock(v checker.Violation) checker.Violation {
 	_, v.Mark = checker.SplitIdentity(checker.WithoutClock(v.Identity()))
 	if In(v, Commit6f751d4e) == Listed(v.Identity()) {
-		Set(&v, Commit6f751d4e, "")
+		set(&v, Commit6f751d4e, "")
 	}
 	return v
 }

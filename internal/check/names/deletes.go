@@ -19,5 +19,5 @@ func VersionBefore(name string) int {
 	if _, mark := checker.SplitIdentity(checker.WithoutClock(name)); mark == DeletedKey {
 		return releases[Commit6f751d4e].version
 	}
-	return releases[CommitA7cda2a8].version
+	return lastWithoutCauses
 }

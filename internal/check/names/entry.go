@@ -2,7 +2,6 @@ package names
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,8 +13,7 @@ import (
 type Entry struct {
 	Rule    string // see IsAbout
 	Finding string // as Listed returns it; "" for each finding of the rule
-	Exact   bool
-	Version int // of the name; 0 for an entry of an earlier release
+	Version int    // of the name; 0 for an entry of an earlier release
 	Limits
 	Checksums string // the key callers of commit 6242ed6b; see checker.MissingSync.Callers
 }
@@ -31,7 +29,7 @@ func (e Entry) LacksLimits() bool {
 // Names reports whether an entry has the present name of a violation.
 func (e Entry) Names(v checker.Violation) bool { return e.Finding == Listed(Of(v)) }
 
-// Covers reports whether an entry applies to a violation. One from an earlier release covers all that it did there.
+// Covers reports whether an entry applies to a violation. One without a version covers each of its Symptoms.
 // The entry for a symptom also covers the runs in which that needs a wrong clock, or a held goroutine.
 func (e Entry) Covers(v checker.Violation) bool {
 	switch {
@@ -55,16 +53,9 @@ func (e Entry) Covers(v checker.Violation) bool {
 	case e.Rule == RuleMissingSync:
 		return v.MissingSync.Identity != "" || v.MissingSync.IsRecovery
 	case e.Finding == "" && v.Property == checker.Liveness: // RenameByLocks must not widen the entry
-		return IsAbout(e.Rule, ruleOf(cmp.Or(In(v, CommitA7cda2a8), v.Identity())))
+		return IsAbout(e.Rule, ruleOf(cmp.Or(v.Bare, v.Identity())))
 	}
-	for r, row := range releases {
-		name := In(v, Release(r))
-		if row.ignoresExact && name != "" && e.hasName(name) {
-			return true
-		}
-	}
-	isNamed := e.Finding == "" || e.Finding == Listed(v.Identity()) || e.Finding == In(v, Commit6f751d4e)
-	return (isNamed || !e.Exact && e.hasFirstName(v)) && IsAbout(e.Rule, v.Signature())
+	return slices.ContainsFunc(Symptoms(v), e.hasName)
 }
 
 // HasSameCall reports whether an entry lists a stack that begins like one of another finding of its kind.
@@ -119,34 +110,6 @@ func inVersion(v checker.Violation, version int) string {
 	}
 	return Of(v)
 }
-
-// hasFirstName reports whether an entry has a name of version 0. The oldest one of a standstill does not count: it is still in
-// use, for a standstill of another sort.
-func (e Entry) hasFirstName(v checker.Violation) bool {
-	hasOldest := e.Finding == In(v, Commit42a42530) && v.Property != checker.Liveness
-	return hasOldest || e.Finding == In(v, Commit7ad81bb7) || e.namesWithInput(v)
-}
-
-// namesWithInput reports whether the entry has an old name of a failure of testing/quick, with the words of its input.
-// All seeds then had the same input.
-func (e Entry) namesWithInput(v checker.Violation) bool {
-	const quickError = "failed on input"
-	before, rest, ok := strings.Cut(e.Finding, quickError)
-	if !ok || v.Property != checker.Test || !strings.Contains(v.Detail, ": "+quickError) {
-		return false
-	}
-	for !v.HasIdentity(before + quickError + rest) {
-		m := wordOfInput.FindStringSubmatch(rest)
-		if m == nil || m[1] != "" && !strings.Contains(v.Detail, m[1]) {
-			return false
-		}
-		rest = rest[len(m[0]):]
-	}
-	return true
-}
-
-// wordOfInput matches a value, or a part of a random string. Any other word is its group, and must be the name of a type.
-var wordOfInput = regexp.MustCompile(`^ (?:true\b|false\b|nil\b|[^ ,]*[^[:ascii:]][^ ,]*|([^ ,]+))`)
 
 // IsAbout reports whether a rule includes a signature. The rule is a property ("ES"), a signature, or a pattern ("CRASH/panic-*").
 func IsAbout(rule, signature string) bool {

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/checker"
 	"raftsim/internal/crash/panicstack"
 )
 
@@ -14,14 +13,7 @@ func TestGenericFunctionsHaveTheirOwnNames(t *testing.T) {
 		t.Error(mark)
 	}
 	call := DiskCall{Verb: "write", Frames: []Frame{{Package: "main", Function: "main.save[go.shape.int]"}}}
-	v := checker.Violation{MissingSync: checker.MissingSync{Identity: MissingSync(call)}}
-	Set(&v, Commit6242ed6b, FormerMissingSync(call))
-	for _, e := range []Entry{
-		{Finding: "DUR/missing-sync: the write in shape.int]", Version: 2},
-		{Finding: "DUR/missing-sync: the write in main.save", Version: Version},
-	} {
-		if !e.Covers(v) {
-			t.Errorf("%q does not cover %q", e.Finding, Of(v))
-		}
+	if name := MissingSync(call); name != "DUR/missing-sync: the write in main.save" {
+		t.Error(name)
 	}
 }

@@ -82,7 +82,7 @@ func CheckSymptom(text string) error {
 func Symptom(v checker.Violation) string {
 	switch {
 	case v.Property == checker.Crash: // its present name also says what the power loss took
-		return Listed(cmp.Or(In(v, Commit57fe1b96), v.Identity()))
+		return Listed(cmp.Or(v.Bare, v.Identity()))
 	case IsOfLocks(v.Identity()), v.Rule == "own-judge":
 		return Listed(v.Identity())
 	case v.Property == checker.Liveness, v.Property == checker.Bound:

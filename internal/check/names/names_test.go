@@ -19,14 +19,14 @@ func TestWhatAnEntryCovers(t *testing.T) {
 	symptom := checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable", Mark: "a write was lost after a power loss"}
 	withCause, split, renamed := symptom, symptom, symptom
 	withCause.MissingSync.Identity = missingSync
-	Rename(&split, Commit57fe1b96, "a write was lost after a failed sync and a power loss")
-	Rename(&renamed, CommitA7cda2a8, "another mark")
+	split.Bare, split.Mark = afterLoss, "a mark with the cause"
+	Rename(&renamed, Commit6f751d4e, "another mark")
 	for _, c := range []struct {
 		entry Entry
 		want  [4]bool
 	}{
 		{Entry{Rule: rule, Finding: afterLoss}, [4]bool{true, true, true, true}},
-		{Entry{Rule: rule, Finding: afterLoss, Exact: true}, [4]bool{true, true, true, true}},
+		{Entry{Rule: rule, Finding: afterLoss, Version: 3}, [4]bool{true, false, false, true}},
 		{Entry{Rule: rule, Finding: afterLoss, Version: Version}, [4]bool{true, false, false, false}},
 		{Entry{Rule: RuleMissingSync, Finding: missingSync}, [4]bool{false, true, false, false}},
 		{Entry{Rule: RuleMissingSync, Finding: missingSync + "2"}, [4]bool{}},
@@ -77,7 +77,7 @@ func TestLocksGiveOneNameToEachSymptom(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 	const old = "LIVE/no-final-reads"
-	isCovered := Entry{Rule: old}.Covers(v) && Entry{Rule: old, Finding: old, Exact: true}.Covers(v)
+	isCovered := Entry{Rule: old}.Covers(v) && Entry{Rule: old, Finding: old}.Covers(v)
 	if !isCovered || !Breaks(v, old) || !Has(v, old) {
 		t.Errorf("an older list or seed file no longer means %+v", v)
 	}

@@ -64,6 +64,9 @@ func adviceOnEntry(cat *scenarios.Catalogue, s *campaign.Summary, u campaign.Kno
 			if _, change := entry.Renamed(gone, v); change != "" && names.Of(v) == identity {
 				return fmt.Sprintf("If %s, replace %s by this one.", change, u.Place)
 			}
+			if u.Runs == 0 && names.Of(v) == identity && u.Finding != identity && u.MayHaveMeant(v) {
+				return u.Place + " has a name of an older release. If it means this finding, replace it by this one."
+			}
 		}
 	}
 	switch news := entry.News(seen); {

@@ -131,6 +131,10 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	} else if err != nil {
 		return err
 	}
+	isOwnRule := f.rule == file.Expect.Signature
+	if campaign.Rename(file, first.Violations); isOwnRule {
+		f.rule = file.Expect.Signature
+	}
 	identity := a.findingToKeep(path, file, first, f.rule)
 	if identity != "" && !strings.HasPrefix(identity, f.rule) { // an earlier version gave it another rule
 		f.rule, _ = checker.SplitIdentity(identity)

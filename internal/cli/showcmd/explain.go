@@ -92,6 +92,7 @@ func (a *app) runToExplain(path string, hang time.Duration, passing uint64) (exp
 	r, err := recordOfFile(a.Catalogue(), file.Case, expect, nil, a.HangFor(file, hang))
 	if err == nil {
 		campaign.AddNotes(r, notes)
+		campaign.RenameByRecord(file, r)
 	}
 	if doubt, isOther := campaign.DoubtOfCore(a.Catalogue(), file); err == nil && isOther && len(r.Findings) == 0 {
 		return explained{}, exit.With(exit.Inconclusive, fmt.Errorf("%s: %s", path, doubt))

@@ -15,9 +15,7 @@ type Panic struct {
 	Text  string // its message, and the lines of the log that have that message
 	Mark  string // the words of its message, and the first functions of its stack
 	Stack string
-	// Overlooked says that commit 2b2c81b5 took its line for an ordinary one. An exit after it had another mark then.
-	Overlooked bool
-	File       string // that has it; "" for the standard output and error
+	File  string // that has it; "" for the standard output and error
 	// IDs has the ids and source lines in the message of an abort.
 	IDs []string
 	// HasLine says that the mark has a line of the source.
@@ -145,7 +143,7 @@ func Recovered(output string) (all, unclear []Panic) {
 			value, _, _ := strings.Cut(text[at[0]:], `"`)
 			words = joined(words, Words(value))
 		}
-		all = append(all, Panic{Text: text, Mark: withPlace(words, stack), Stack: stack, Overlooked: e.wasOverlooked()})
+		all = append(all, Panic{Text: text, Mark: withPlace(words, stack), Stack: stack})
 	}
 	return all, unclear
 }

@@ -77,10 +77,3 @@ func (e *Entry) namesPanicIn(message string) bool {
 	hasValue := e.level != information || e.err != ""
 	return e.level != fatal && (namesPanic.MatchString(message) || hasValue && endsWithPanic.MatchString(message)) // a fatal entry comes before its panic
 }
-
-// wasOverlooked is Panic.Overlooked for an entry that tells of a panic.
-func (e *Entry) wasOverlooked() bool {
-	text := e.message + e.err
-	wasSeen := e.level == noLevel || e.level == failure || unwinds(e.Stack) || e.hasPanic || inFormatting.MatchString(e.Line)
-	return !wasSeen && !recovery.MatchString(text) && !strings.Contains(text, anyRuntime)
-}

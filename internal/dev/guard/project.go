@@ -166,14 +166,15 @@ var table = []room{
 	{name: "scenarios", floor: 5, deterministic: true, below: 5},
 
 	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker", "internal/check/txn", "internal/run/savedtext"}},
-	{name: "internal/tools/campaign", floor: 6, below: 6, imports: []string{"internal/tools/shrink", "internal/run/further", "internal/run/recordfile", "internal/store/plaindata"}},
+	{name: "internal/tools/campaign", floor: 6, below: 6, imports: []string{"internal/tools/shrink", "internal/run/further", "internal/run/recordfile", "internal/store/plaindata", "internal/past/oldnames"}},
 	{name: "internal/report/nightreport", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/shrink"}},
 	{name: "internal/command/subject", floor: 6, imports: []string{"sim", "internal/bundle", "internal/check/evidence", "internal/report/status", "internal/report/summary", "internal/run/further", "internal/run/redact", "scenarios", "internal/tools/campaign", "scenarios/record"}},
 	{name: "internal/run/recordfile internal/tools/measure internal/tools/shrink internal/tools/likelihood internal/tools/mutants/results", floor: 6, below: 6},
 	{name: "internal/command/cifiles", floor: 6, imports: []string{"internal/command/subject", "internal/tools/campaign"}},
-	{name: "internal/store", floor: 6, imports: []string{"internal/run/behaviour", "internal/check/evidence", "internal/check/fisher", "internal/check/names", "internal/crash/fingerprint"}},
+	{name: "internal/store", floor: 6, imports: []string{"internal/run/behaviour", "internal/check/evidence", "internal/check/fisher", "internal/check/names", "internal/crash/fingerprint", "internal/past/oldnames"}},
+	{name: "internal/past/oldnames", floor: 6, imports: []string{"checker", "internal/check/names"}}, // only the readers of files import it
 	{name: "internal/store/plaindata", floor: 6},
-	{name: "internal/store/night", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/explain", "internal/tools/shrink"}},
+	{name: "internal/store/night", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/explain", "internal/tools/shrink", "internal/past/oldnames"}},
 	{name: "internal/tools/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/campaign"}},
 	{name: "internal/report/status", floor: 5, imports: []string{"sim"}},
 	{name: "internal/run/further", floor: 5, imports: []string{"sim"}},

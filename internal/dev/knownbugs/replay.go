@@ -49,6 +49,7 @@ func (o *options) replay(_ context.Context, s *system, b *bug, out io.Writer) (o
 	if err != nil {
 		return false, err
 	}
+	campaign.Rename(f, r.violations)
 	own := r.violationsOf(f.Expect.Identity)
 	identity, lacks := "", fmt.Sprintf("the run lacks the recorded finding %q", f.Expect.Identity)
 	if len(own) > 0 && len(b.Sign) == 0 {

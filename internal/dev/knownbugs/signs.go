@@ -69,7 +69,7 @@ func (b *bug) mayHave(identity string) bool {
 // mayShowIn reports whether a run has a violation with the rule and the mark of a sign.
 func (b *bug) mayShowIn(r *trial) bool {
 	return slices.ContainsFunc(r.violations, func(v checker.Violation) bool {
-		return slices.ContainsFunc(names.Symptoms(v, names.Commit57fe1b96), b.mayHave)
+		return slices.ContainsFunc(names.Symptoms(v), b.mayHave)
 	})
 }
 
@@ -89,7 +89,7 @@ func firstFit(signs []sign, r *trial, violations []checker.Violation) (identity,
 	for _, s := range signs {
 		for server := 1; server <= r.servers; server++ {
 			at := slices.IndexFunc(violations, func(v checker.Violation) bool {
-				return slices.ContainsFunc(names.Symptoms(v, names.Commit57fe1b96), s.fitsIdentity) && s.Detail.matcher(server)(v.Detail)
+				return slices.ContainsFunc(names.Symptoms(v), s.fitsIdentity) && s.Detail.matcher(server)(v.Detail)
 			})
 			if at < 0 {
 				continue
@@ -133,7 +133,7 @@ func (s sign) lacksCause(r *trial, server int) (string, error) {
 	breaks := func(until sim.Time) (bool, error) {
 		cut, err := r.withFaultsBefore(until)
 		return err == nil && slices.ContainsFunc(cut.violations, func(v checker.Violation) bool {
-			return slices.ContainsFunc(names.Symptoms(v, names.CommitA7cda2a8), s.fitsIdentity)
+			return slices.ContainsFunc(names.Symptoms(v), s.fitsIdentity)
 		}), err
 	}
 	matches := s.Cause.matcher(server)

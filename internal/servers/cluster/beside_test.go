@@ -172,16 +172,16 @@ func TestPanicsCountOnce(t *testing.T) {
 	}
 }
 
-func TestAnExitAfterAQuietPanicKeepsItsFormerName(t *testing.T) {
+func TestAQuietPanicNamesTheExitAfterIt(t *testing.T) {
 	r := play(t, systemOf(t, "later:swallow later:log=WARN_panic_in_a_handler later:exit"))
-	if v := r.Violations[0]; v.Mark != "exit after a panic: panic in a handler" || v.Former != ended+"exit code 1: panic in a handler" {
-		t.Errorf("%q, formerly %q", v.Mark, v.Former)
+	if v := r.Violations[0]; v.Mark != "exit after a panic: panic in a handler" {
+		t.Errorf("got %q", v.Mark)
 	}
 }
 
 func TestManyViolationsHideNoOtherFinding(t *testing.T) {
 	r := play(t, systemOf(t, strings.Repeat("later:assert=任期 ", 2*checker.MaxViolations)+"later:assert=日志"))
-	if last := r.Violations[len(r.Violations)-1]; last.Mark != "日志" || last.Former != "CRASH/assertion-without-name" {
+	if last := r.Violations[len(r.Violations)-1]; last.Mark != "日志" || last.Signature() != "CRASH/assertion-without-name" {
 		t.Errorf("%+v", last)
 	}
 }

@@ -152,7 +152,7 @@ func (n *node) childEnds(child *native.Process) {
 	}
 	e.note += n.adviceOnAbort(e)
 	e.mark, e.text = "in a child of "+child.Program()+", "+e.mark, "in the child process "+child.Name()+", "+e.text
-	e.formerMark, e.earlierMark, e.handlerMark = "", "", ""
+	e.bareMark = ""
 	text := fmt.Sprintf("has a child that crashes: %s: %s", child.Name(), reason)
 	w.note(n.Proc, kind.Panicked, text, "reason", e.reason, "stack", e.stack, "process", child.Name(), "mark", 1, fieldCrashed, 1)
 	n.findCrash(e)

@@ -17,21 +17,19 @@ import (
 
 // ending is how a program has ended by itself.
 type ending struct {
-	rule, text       string // of the violation, if nothing excuses it
-	mark, formerMark string // of that violation, today and in names.Commit42a42530
-	earlierMark      string // in names.Commit57fe1b96
-	handlerMark      string // in names.CommitA7cda2a8, which named a fault by the end of its handler
-	lastWordsMark    string // in names.Commit6242ed6b, which named a failed start by its last words
-	note             string // lines for checker.Violation.Limitations
-	reason, stack    string
-	panic            *logs.Panic   // nil if no panic has led to it
-	cause            *logs.Cause   // of an exit without a panic; may be nil
-	bySignal         bool          // C code has crashed or aborted
-	ender            int64         // see native.Process.Ender
-	mayBeByLibc      bool          // an abort whose caller is unknown
-	isForeign        bool          // the panic is not one of Go
-	caught           []logs.Report // the traces of a binary that may have led to it
-	lastLines        []string      // those that may have a part of may_exit
+	rule, text    string // of the violation, if nothing excuses it
+	mark          string // of that violation
+	bareMark      string // by the words of the log alone, if that differs; see checker.Violation.Bare
+	note          string // lines for checker.Violation.Limitations
+	reason, stack string
+	panic         *logs.Panic   // nil if no panic has led to it
+	cause         *logs.Cause   // of an exit without a panic; may be nil
+	bySignal      bool          // C code has crashed or aborted
+	ender         int64         // see native.Process.Ender
+	mayBeByLibc   bool          // an abort whose caller is unknown
+	isForeign     bool          // the panic is not one of Go
+	caught        []logs.Report // the traces of a binary that may have led to it
+	lastLines     []string      // those that may have a part of may_exit
 }
 
 // panicCode is the exit code of a Go program after a panic or a fatal error.
@@ -57,7 +55,6 @@ func (e *ending) addMessage(beforeSignal *logs.Panic) {
 	if strings.Contains(e.mark, wordsOf(beforeSignal.Mark)) {
 		return
 	}
-	e.handlerMark = cmp.Or(e.handlerMark, e.mark)
 	e.mark = beforeSignal.Mark + ", then " + wordsOf(e.mark)
 	e.text += ". Before its handler ran: " + firstLineOf(*beforeSignal)
 }
@@ -77,7 +74,7 @@ func (n *node) endingByFault(p *native.Process, exit native.Exit, fault native.F
 	if e.mark == byOutput.mark { // the output has the signal, or a failed assertion
 		return byOutput
 	}
-	e.formerMark, e.earlierMark, e.handlerMark = byOutput.formerMark, byOutput.earlierMark, byOutput.mark
+	e.bareMark = byOutput.bareMark
 	return e
 }
 
@@ -99,7 +96,7 @@ func (n *node) endingByOutput(p *native.Process, exit native.Exit) ending {
 		return byWords
 	}
 	e := plainExit(howOf(exit), output, n.life.output.Age, timeout) // it has called os.Exit, whatever its log says
-	e.earlierMark, e.formerMark = byWords.mark, byWords.formerMark
+	e.bareMark = byWords.mark
 	return e
 }
 
@@ -133,7 +130,7 @@ func endingOfBinary(exit native.Exit, output string, age func(later int) time.Du
 		return byLog
 	}
 	e := foreignCrash(exit, crash)
-	e.earlierMark = byLog.mark
+	e.bareMark = byLog.mark
 	return e
 }
 
@@ -148,7 +145,6 @@ func endingByLog(exit native.Exit, output string, age func(later int) time.Durat
 		return foreignCrash(exit, crash)
 	}
 	e := exitWith(cause, entries, howOf(exit), strings.Split(strings.TrimSpace(output), "\n"), age, timeout)
-	e.formerMark = ""
 	if cause != nil && cause.HasTrace() && age(cause.Later) > timeout { // threads.check adds the later ones
 		e.caught = []logs.Report{cause.Report()}
 	}
@@ -164,7 +160,7 @@ func foreignCrash(exit native.Exit, crash *logs.Panic) ending {
 func (e *ending) nameSIGPIPE(exit native.Exit) {
 	const sigPipe = 13
 	if exit.Signal == sigPipe {
-		e.earlierMark, e.mark = e.mark, "SIGPIPE"
+		e.bareMark, e.mark = e.mark, "SIGPIPE"
 		e.note += "the kernel sent SIGPIPE, because the server wrote to a closed connection or pipe. Most servers ignore that signal\n"
 	}
 }
@@ -186,7 +182,7 @@ func endingOf(exit native.Exit, output string, age func(later int) time.Duration
 	if e.panic != nil {
 		message, _, _ := dump.PanicOf(output)
 		e.text, e.reason = "the program ended with "+how+": "+dump.LastWords(output), strings.TrimSpace(message)
-		if e.mark, e.formerMark = e.panic.Mark, dump.Mark(output); e.panic.Stack != "" {
+		if e.mark = e.panic.Mark; e.panic.Stack != "" {
 			e.stack = "goroutine " + e.panic.Stack
 		}
 		return e
@@ -208,7 +204,7 @@ func plainExit(how, output string, age func(later int) time.Duration, timeout ti
 func exitWith(cause *logs.Cause, entries []logs.Entry, how string, lines []string, age func(later int) time.Duration, timeout time.Duration) ending {
 	e := ending{rule: "program-ended", cause: cause}
 	last := dump.LastWords(complaint(lines))
-	e.formerMark, e.lastLines = strings.TrimSpace(how+" "+formerMark("", last)), lines[max(0, len(lines)-linesOfAnExit):]
+	e.lastLines = lines[max(0, len(lines)-linesOfAnExit):]
 	if cause == nil {
 		e.mark, e.reason = how+" for an unknown reason", how+": "+briefly(last)
 		e.text = "the program ended with " + e.reason + ". Its log does not say why, so an entry for this finding would be broad: it would hide each such exit"
@@ -241,15 +237,8 @@ func gaveUpWith(line string) ending {
 	text := briefly(line)
 	return ending{
 		rule: "program-ended", text: "the program gave up: " + text, reason: "it gave up: " + text,
-		mark: givesUpMark + logs.WordsOfLine(line), formerMark: formerMark(givesUpMark, line), lastLines: []string{line},
+		mark: givesUpMark + logs.WordsOfLine(line), lastLines: []string{line},
 	}
-}
-
-// formerMark returns the mark that commit 42a42530 has made of a line.
-func formerMark(prefix, line string) string {
-	text, _ := output.Readable(line)
-	text, _, _ = strings.Cut(text, " stacktrace=")
-	return dump.Mark(prefix + text)
 }
 
 // briefly returns a line of a log for the text of a violation, without its stack.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"raftsim/internal/check/names"
+	"raftsim/internal/past/oldnames"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )
@@ -85,12 +86,14 @@ func TestABugOfTheRecoveryIsNotBlamedOnASync(t *testing.T) {
 	const formerly = "DUR/missing-sync: the resize in main.prepare, called by main.main"
 	for _, list := range []string{
 		r.entries(),
-		fmt.Sprintf("[[known]]\nfinding = %q\nreason = 'x'\nversion = 2\ncallers = %q", formerly, v.MissingSync.Callers),
 		"[[known]]\nrule = 'DUR/missing-sync'\nreason = 'x'",
 	} {
 		if !r.isCoveredBy(t, list) {
-			t.Errorf("%q is not covered by:\n%s", v.Older, list)
+			t.Errorf("%q is not covered by:\n%s", v.Identity(), list)
 		}
+	}
+	if !oldnames.MayBe(formerly, v) {
+		t.Errorf("an older store no longer means %+v", v)
 	}
 	if got := withBugs(t, "write fears-empty", append(writesAndDeletes, lossOfPower)...).findings(); len(got) != 1 || got[0] != lostWrite {
 		t.Errorf("a crash that a sync does fix has the names %q", got)

@@ -113,14 +113,14 @@ func endedWith(code int, output string) ending {
 }
 
 func TestEndsHaveMarks(t *testing.T) {
-	for output, want := range map[string][2]string{
-		"12:00:01 cannot open segment 17\n": {"exit code 2: cannot open segment", "exit code 2 cannot open segment"},
-		"level=ERROR msg=\"no segment\"\n":  {"exit code 2: no segment", "exit code 2"},
-		"":                                  {"exit code 2 for an unknown reason", "exit code 2 it wrote nothing"},
-		"panic: lost entry 5\n\ngoroutine 1 [running]:\nmain.open()\n\t/src/a.go:4 +0x1\n": {"panic: lost entry, in main.open", "panic lost entry, in main.open"},
+	for output, want := range map[string]string{
+		"12:00:01 cannot open segment 17\n": "exit code 2: cannot open segment",
+		"level=ERROR msg=\"no segment\"\n":  "exit code 2: no segment",
+		"":                                  "exit code 2 for an unknown reason",
+		"panic: lost entry 5\n\ngoroutine 1 [running]:\nmain.open()\n\t/src/a.go:4 +0x1\n": "panic: lost entry, in main.open",
 	} {
-		if e := endedWith(panicCode, output); e.mark != want[0] || e.formerMark != want[1] {
-			t.Errorf("%q, formerly %q; want %q", e.mark, e.formerMark, want)
+		if e := endedWith(panicCode, output); e.mark != want {
+			t.Errorf("got %q, want %q", e.mark, want)
 		}
 	}
 }

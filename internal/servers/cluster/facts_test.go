@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/past/oldnames"
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/tools/campaign"
@@ -107,7 +108,7 @@ func TestOneMissingSyncIsOneFinding(t *testing.T) {
 		}
 		old := campaign.KnownEntry{Rule: first.Signature(), Finding: "CRASH/program-ended: exit code 2: cannot load meta.dat", Exact: true}
 		if !old.Matches("mixed", first) || old.Matches("mixed", other) {
-			t.Errorf("an older entry must cover %q, and not %q", first.Earlier, other.Earlier)
+			t.Errorf("an older entry must cover %q, and not %q", first.Bare, other.Bare)
 		}
 	}
 }
@@ -126,7 +127,7 @@ func TestTheDiskNamesALoss(t *testing.T) {
 		{quirk: "late-replay", lines: lateKill, identity: "LIN/not-linearizable: get saw an old value"},
 	} {
 		r := styled(t, "-quirk="+c.quirk, "", c.lines)
-		if !slices.Equal(r.identities(), []string{c.identity}) || r.Violations[0].Earlier != c.earlier {
+		if !slices.Equal(r.identities(), []string{c.identity}) || c.earlier != "" && !oldnames.MayBe(c.earlier, r.Violations[0]) {
 			t.Errorf("%+v: got %+v", c, r.Violations)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/check/names"
+	"raftsim/internal/past/oldnames"
 )
 
 func TestFailedStartIsNamedByItsError(t *testing.T) {
@@ -14,10 +14,8 @@ func TestFailedStartIsNamedByItsError(t *testing.T) {
 		if v.Identity() != name || v.Limitations != "n1 logged: <Error> a gap\nn1 logged: <Information> frees its pools\n" {
 			t.Errorf("%s: %q with the notes %q", how, v.Identity(), v.Limitations)
 		}
-		for _, version := range []int{0, names.FirstInEntries} {
-			if entry := (names.Entry{Rule: v.Signature(), Finding: lastWords, Version: version}); how == "fails" && !entry.Covers(v) {
-				t.Errorf("a released entry of version %d does not cover %+v", version, v)
-			}
+		if !oldnames.MayBe(lastWords, v) {
+			t.Errorf("an older seed file does not mean %+v", v)
 		}
 	}
 }

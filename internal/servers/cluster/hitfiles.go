@@ -6,7 +6,6 @@ package cluster
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"raftsim/internal/check/names"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/native"
@@ -142,28 +142,40 @@ func (n *node) lastHitFile() *hitFile {
 	return nil
 }
 
-// nameByLoss renames the exit of a server that has just read a broken file. Without the calls, it only takes out the name of the file.
-// rewrite changes the frames of each stack.
-func (n *node) nameByLoss(e *ending, rewrite func(string) string) {
-	f := n.lastHitFile()
-	if f == nil || e.panic != nil && e.panic.OfRuntime() {
-		return
+// fileBehind returns the broken file that may have ended a server, or nil.
+func (n *node) fileBehind(e ending) *hitFile {
+	if e.panic != nil && e.panic.OfRuntime() {
+		return nil
+	}
+	return n.lastHitFile()
+}
+
+// nameByLoss renames the exit of a server that has just read a broken file.
+func (n *node) nameByLoss(e *ending) {
+	if f := n.fileBehind(*e); f != nil {
+		e.mark = n.markByLoss(*e)
+		e.note += fmt.Sprintf("just before, the server read %s, which a power loss had hit\n", f.name)
+	}
+}
+
+// markByLoss returns the mark for nameByLoss. Without the calls, it only takes out the name of the file.
+func (n *node) markByLoss(e ending) string {
+	f := n.fileBehind(e)
+	if f == nil {
+		return e.mark
 	}
 	mark := withoutFileName(e.mark, f.name)
-	if writer := dump.Place(rewrite(f.writer.Frames())); writer != "" && !n.life.process.HasC() {
+	if writer := dump.Place(names.WithoutTypes(f.writer.Frames())); writer != "" && !n.life.process.HasC() {
 		how, words, _ := strings.Cut(mark, ": ")
 		if at := strings.LastIndex(words, anyFile); at >= 0 && !strings.HasSuffix(words, anyFile) && words[at+len(anyFile)] != ',' {
 			mark = how + ": " + words[at:]
 		}
-		if place := dump.Place(rewrite(n.life.process.ExitStack().Frames()), "github.com/rs/zerolog"); place != "" { // a panic has it already
+		if place := dump.Place(names.WithoutTypes(n.life.process.ExitStack().Frames()), "github.com/rs/zerolog"); place != "" { // a panic has it already
 			mark += ", " + place
 		}
 		mark += fmt.Sprintf(", after %s, opened %s", f.loss, writer)
 	}
-	if mark != e.mark {
-		e.earlierMark, e.mark = cmp.Or(e.earlierMark, e.mark), mark
-	}
-	e.note += fmt.Sprintf("just before, the server read %s, which a power loss had hit\n", f.name)
+	return mark
 }
 
 const anyFile = "FILE"

@@ -141,7 +141,7 @@ func hasVerdict(o *contract.Outcome) bool {
 func (t tried) has(v shown) bool {
 	return slices.ContainsFunc(t.shows, func(o shown) bool {
 		if v.Property == checker.Crash {
-			return cmp.Or(names.In(o.Violation, names.Commit57fe1b96), o.Identity()) == cmp.Or(names.In(v.Violation, names.Commit57fe1b96), v.Identity())
+			return cmp.Or(o.Bare, o.Identity()) == cmp.Or(v.Bare, v.Identity())
 		}
 		return o.Signature() == v.Signature() && o.Harm.AfterRestart == v.Harm.AfterRestart
 	})
@@ -198,7 +198,6 @@ type cause struct {
 	symptom  shown // of the trial that loses the call
 	lossless tried
 	call     suspect
-	former   string // its name in names.Commit6242ed6b
 
 	callers, otherCallers string   // see checker.Violation
 	unrecoverable         []string // the symptoms that no sync can fix
@@ -233,7 +232,6 @@ func (s *syncSearch) find(v shown, trace *syncTrial) (found *cause, mayBeOther b
 		return nil, false
 	}
 	found = &cause{MissingSync: trace.missingSync(call.last, trace.losses[call.loss-1]), target: v, lossless: lossless, call: call}
-	found.former = names.FormerMissingSync(trace.diskCall(call.last))
 	trace.addCaller(found, call.last.Caller)
 	for agree, disagree := 0, 0; agree < placebosNeeded; {
 		placebo := agree + disagree + 1

@@ -13,6 +13,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/past/oldnames"
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
@@ -235,10 +236,10 @@ func TestLocksNameAStandstill(t *testing.T) {
 		"passes-lock": "an unreleased lock, taken in main.serve, whose new goroutine waits in main.finish",
 	} {
 		v := withBugs(t, bug, writesAndDeletes...).Violations[0]
-		rule, _ := checker.SplitIdentity(names.In(v, names.CommitA7cda2a8))
+		rule, _ := checker.SplitIdentity(v.Bare)
 		old := campaign.KnownEntry{Rule: rule, Finding: rule + ": without faults", Exact: true}
 		if v.Identity() != "LIVE/no-progress: "+want || !old.Matches("mixed", v) || v.Harm.Deadlock == strings.Contains(want, " waits in ") {
-			t.Errorf("%s: %q, formerly %q", bug, v.Identity(), v.Older)
+			t.Errorf("%s: %q, formerly %q", bug, v.Identity(), v.Bare)
 		}
 	}
 }
@@ -264,8 +265,8 @@ func TestAnUnsentDeleteGetsNoBlame(t *testing.T) {
 	if got := strings.Join(r.findings(), "; "); got == "" || strings.Contains(got, "delete") {
 		t.Errorf("got %q", got)
 	}
-	if !r.Violations[0].HasIdentity(blamedDelete) {
-		t.Errorf("an older entry no longer covers %+v", r.Violations[0])
+	if !oldnames.MayBe(blamedDelete, r.Violations[0]) {
+		t.Errorf("an older seed file no longer means %+v", r.Violations[0])
 	}
 }
 

@@ -25,8 +25,8 @@ func TestUncaughtExceptionsOfNodeJS(t *testing.T) {
 	} {
 		output := c.report + "\n\nNode.js v20.20.2\n"
 		e := endingOfBinary(native.Exit{Code: 1}, output, age, time.Second)
-		if e.mark != c.want || e.earlierMark != endingByLog(native.Exit{Code: 1}, output, age, time.Second).mark {
-			t.Errorf("%s: mark %q, earlier %q", output, e.mark, e.earlierMark)
+		if e.mark != c.want || e.bareMark != endingByLog(native.Exit{Code: 1}, output, age, time.Second).mark {
+			t.Errorf("%s: mark %q, bare %q", output, e.mark, e.bareMark)
 			continue
 		}
 		trouble := diskTrouble{errorUntil: 1}

@@ -50,7 +50,7 @@ func (n *node) judgeRecovered(end *ending) {
 	n.takeRecovered()
 	if !n.life.recovery.hasHappened && !w.programs.runtime1 { // the first runtime does not tell
 		if told := slices.Concat(panics, inFiles); end != nil && !crashed && len(told) > 0 {
-			end.earlierMark = cmp.Or(end.earlierMark, afterPanic+told[len(told)-1].Mark)
+			end.bareMark = cmp.Or(end.bareMark, afterPanic+told[len(told)-1].Mark)
 		}
 		return
 	}
@@ -87,9 +87,6 @@ func (n *node) judgeRecovered(end *ending) {
 			w.stage.Exempt(exemption)
 			w.note(n.Proc, kind.Told, "recovers a panic, which an error of its disk explains: "+first)
 		case end != nil && !crashed && i == len(panics)-1:
-			if p.Overlooked {
-				end.formerMark = end.mark
-			}
 			end.panic, end.mark, end.stack = &p, afterPanic+p.Mark, p.Stack
 			end.text += ". Before that, it recovered a panic: " + first
 		default:

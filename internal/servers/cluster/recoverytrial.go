@@ -64,13 +64,9 @@ func (c *cause) blame(v *checker.Violation, symptom string) {
 	isInTrial := v.MissingSync.InTrial
 	v.MissingSync = c.MissingSync
 	v.MissingSync.Symptom, v.MissingSync.InTrial = symptom, isInTrial
-	names.Set(v, names.Commit6242ed6b, c.former)
 	if slices.Contains(c.unrecoverable, symptom) {
 		v.MissingSync.Identity, v.MissingSync.Needs, v.MissingSync.IsRecovery = "", "", true
 		return
-	}
-	if c.former == c.Identity { // that release also gave it the name of the cause
-		names.Set(v, names.Commit6242ed6b, "")
 	}
 	v.Callers, v.OtherCallers = c.callers, c.otherCallers
 }

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/check/names"
+	"raftsim/internal/past/oldnames"
 	"raftsim/internal/run/behaviour"
 	"raftsim/scenarios"
 )
@@ -272,8 +272,8 @@ func TestTheWordsOfAHandlerDoNotJoinTwoAborts(t *testing.T) {
 	for _, handling := range []string{"exit", "resend", "return"} {
 		for _, message := range []string{"a gap", "a loop"} {
 			v, _ := failInC(t, "logs-"+handling, "ERROR "+message+"\n", "").Primary()
-			old := names.In(v, names.CommitA7cda2a8)
-			if !strings.HasPrefix(v.Mark, "SIGABRT: "+message+", then caught a signal, call site ") || !strings.Contains(old, "caught a signal") {
+			const old = "CRASH/program-ended: SIGABRT: caught a signal"
+			if !strings.HasPrefix(v.Mark, "SIGABRT: "+message+", then caught a signal, call site ") || !oldnames.MayBe(old, v) {
 				t.Errorf("%s after %s: %q, formerly %q", handling, message, v.Identity(), old)
 			}
 		}

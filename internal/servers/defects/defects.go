@@ -71,7 +71,7 @@ func (d *defect) canBeIn(r build.Release) bool {
 }
 
 func (d *defect) fits(f *Finding) bool {
-	hasSymptom := slices.Contains(d.rules, f.Signature()) && strings.Contains(strings.Join(append(names.Symptoms(f.Violation, names.Commit57fe1b96), f.Detail), "\n"), d.text)
+	hasSymptom := slices.Contains(d.rules, f.Signature()) && strings.Contains(strings.Join(append(names.Symptoms(f.Violation), f.Detail), "\n"), d.text)
 	lacks := func(all []string, part string) bool {
 		return part != "" && !slices.ContainsFunc(all, func(text string) bool { return strings.Contains(text, part) })
 	}

@@ -51,7 +51,7 @@ func (all *textFiles) recovered(isOver bool) (panics, unclear []logs.Panic) {
 		told, denied := logs.Recovered(string(text))
 		unclear = append(unclear, denied...)
 		for _, p := range told {
-			p.File, p.Overlooked = f.name, true
+			p.File = f.name
 			if p.Stack != "" || p.HasTextOfGo() || isLog && (!dataName.MatchString(f.name) || timeOfDay.MatchString(p.Text)) {
 				panics = append(panics, p)
 			} else {

@@ -11,7 +11,6 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/check/names"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/run/counters"
 	"raftsim/internal/run/kind"
@@ -65,7 +64,7 @@ func (ch *assertionCheck) assertion(who sim.ProcID, name, details string) {
 	}
 	v := ch.violation(checker.Crash, "assertion-"+cmp.Or(slug(name), "without-name"), 0, stage.NameOf(who)+" "+text)
 	if name != "" {
-		names.Rename(&v, names.Commit42a42530, logs.Shortened(name))
+		v.Mark = logs.Shortened(name)
 	}
 	if id := int(who) - int(stage.ClientBase); id < 1 {
 		v.Node = uint64(who)

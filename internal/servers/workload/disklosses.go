@@ -3,11 +3,9 @@ package workload
 // The disks know which syncs have ended, and what a power loss took. That names a loss, and explains its consequences.
 
 import (
-	"cmp"
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/check/names"
 	"raftsim/sim"
 )
 
@@ -151,14 +149,11 @@ func (ch *positionCheck) survives(write, from, to *operation) bool {
 // asLoss gives the violation of a conflict the name of the loss that explains it.
 func (ch *positionCheck) asLoss(v checker.Violation, c conflict, write *operation) checker.Violation {
 	h := ch.between(harm{kind: lostWrite}, c.earlier.by, c.wrong.by)
-	earlier := v.Identity()
-	v.Rule, v.Mark = "not-linearizable", ch.plan.verbs[ch.plan.final[0]].name+" missed a write" // as the first release named it
+	v.Rule = "not-linearizable"
 	if ch.plan.weak() {
-		v.Property, v.Rule, v.Mark = checker.Durability, writeLost, ""
+		v.Property, v.Rule = checker.Durability, writeLost
 	}
 	v = h.named(v)
-	names.Set(&v, names.Commit7ad81bb7, cmp.Or(names.In(v, names.Commit7ad81bb7), names.In(v, names.Commit57fe1b96)))
-	names.Set(&v, names.Commit57fe1b96, earlier)
 	v.Detail = write.name() + " was not durable at a power loss. " + v.Detail
 	return v
 }

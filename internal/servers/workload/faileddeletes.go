@@ -93,9 +93,6 @@ func (k *keyHistory) blamedDelete(r *recorded.Refusal) (best int, found bool) {
 // before the response explains it as well, so the response keeps the name of its symptom.
 func (k *keyHistory) confirmsDelete(wrong *operation) bool {
 	hasRestart := k.run.restartBetween(k.lastChange(wrong), wrong) != noRestart
-	if k.diversion == nil {
-		return !hasRestart || showsFailedWrite(k.run.history)
-	}
 	if needs, isKnown := k.needsDeletes(wrong); isKnown {
 		return needs
 	}
@@ -144,29 +141,13 @@ func (k *keyHistory) takeBackWithRepeats(at int) {
 	}
 }
 
-// showsFailedWrite reports whether a read has the value of a write that had no effect, as its client says.
-// Only the names of names.CommitA7cda2a8 rest on that.
-func showsFailedWrite(history []*operation) bool {
-	writes := map[string]*operation{} // by value
-	for _, o := range history {
-		if o.outcome == failed && o.written() != "" {
-			writes[o.Value] = o
-		}
-	}
-	return slices.ContainsFunc(history, func(o *operation) bool {
-		write, hasFailed := writes[o.seen]
-		canSeeWrite := hasFailed && write.Key == o.Key && write.call < o.ret
-		return o.isRead() && canSeeWrite
-	})
-}
-
 func isFailedDelete(o *operation) bool {
 	return o != nil && o.verb.does == deletes && o.outcome == failed
 }
 
 // isFailedDelete reports whether a server may have made a delete that it has refused. It cannot make one that was never sent.
 func (k *keyHistory) isFailedDelete(o *operation) bool {
-	return isFailedDelete(o) && (!o.isUnsent || k.diversion == nil)
+	return isFailedDelete(o) && !o.isUnsent
 }
 
 // withEffect returns a copy of ops in which a failed write has taken effect between its call and its response.

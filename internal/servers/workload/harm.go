@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/check/names"
 )
 
 type harmKind uint8
@@ -227,10 +226,9 @@ func (k *keyHistory) lackingIn(read *operation) (all []*operation) {
 // returns reports whether a read that began after the answer of o shows a write.
 func (k *keyHistory) returns(write, o *operation) bool { return k.lastShown[write.written()] > o.ret }
 
-// renamed gives a violation a mark. Its identity until then is the one that earlier versions have printed.
-func renamed(v checker.Violation, mark string) checker.Violation {
-	names.Rename(&v, names.Commit42a42530, mark)
-	v.Parts.Headline = mark
+// marked gives a violation a mark, which is also its headline.
+func marked(v checker.Violation, mark string) checker.Violation {
+	v.Mark, v.Parts.Headline = mark, mark
 	return v
 }
 
@@ -240,23 +238,13 @@ func (h harm) named(v checker.Violation) checker.Violation {
 	case h.kind == droppedValue: // it has a rule of its own
 		return v
 	case h.kind == lostWrite && v.Rule == writeLost:
-		return h.renamed(v, harm.when)
+		return h.marked(v, h.when())
 	}
-	return h.renamed(v, harm.mark)
+	return h.marked(v, h.mark())
 }
 
-// renamed gives a violation a mark of h. The previous version knew nothing of wipes, and the earlier one nothing of syncs.
-func (h harm) renamed(v checker.Violation, mark func(harm) string) checker.Violation {
-	named := renamed(v, mark(h))
-	named.Harm = h.facts()
-	h.failedSync, h.wasDurable = false, false
-	earlier := renamed(v, mark(h))
-	if earlier.Mark != named.Mark {
-		names.Set(&named, names.Commit57fe1b96, earlier.Identity())
-	}
-	h.wiped = false
-	if previous := renamed(v, mark(h)); previous.Mark != earlier.Mark {
-		names.Set(&named, names.Commit7ad81bb7, previous.Identity())
-	}
-	return named
+// marked gives a violation a mark, and the facts of h.
+func (h harm) marked(v checker.Violation, mark string) checker.Violation {
+	v.Harm = h.facts()
+	return marked(v, mark)
 }

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/dev/fixedseed"
+	"raftsim/internal/past/oldnames"
 	"raftsim/sim"
 )
 
@@ -111,13 +112,13 @@ func TestWrongAnswerHidesNoLossInTheRounds(t *testing.T) {
 	for _, wrong := range []string{"c2 get k0 x", "c2 cas k0 ok"} {
 		w := scripted(t, Settings{Model: "kv", Reads: stale}, 2)
 		play(w, "c1 put k0 ok; "+wrong+"; power; c2 get k0 nothing")
-		if v := w.Keys.compare(w.history[2:]); v.Identity() != "DUR/write-lost: after a power loss" || v.Former != "DUR/write-lost" {
+		if v := w.Keys.compare(w.history[2:]); v.Identity() != "DUR/write-lost: after a power loss" {
 			t.Errorf("%s: %+v", wrong, v)
 		}
 	}
 }
 
-// Stored cases and known lists name the first wrong answer of a key as earlier versions did.
+// Stored cases name the first wrong answer of a key.
 func TestJudgingOnKeepsTheFirstWrongAnswer(t *testing.T) {
 	for _, s := range []Settings{{Model: "kv"}, {Model: "log"}, {Model: "kv", Reads: stale}, {Model: "log", Reads: stale}} {
 		empty, several := scripted(t, s, 3), 0
@@ -129,7 +130,7 @@ func TestJudgingOnKeepsTheFirstWrongAnswer(t *testing.T) {
 			if j.Inconclusive > 0 || (first == nil) != (len(j.Violations) == 0) {
 				r.Fatalf("the checker refuses %+v; the judge says %+v", first, j)
 			}
-			if first != nil && !j.Violations[0].HasIdentity(k.violation(first, false).Identity()) {
+			if first != nil && !isAbout(j.Violations[0], k.violation(first, false)) {
 				r.Fatalf("the first wrong answer is %v; the judge says %+v", k.violation(first, false), j)
 			}
 			if len(j.Violations) > 1 {
@@ -140,6 +141,11 @@ func TestJudgingOnKeepsTheFirstWrongAnswer(t *testing.T) {
 			t.Errorf("%+v: only %d histories have several harms", s, several)
 		}
 	}
+}
+
+// isAbout reports whether two violations have the same rule and the same wrong answer.
+func isAbout(a, b checker.Violation) bool {
+	return a.Signature() == b.Signature() && a.Against.Operations[0] == b.Against.Operations[0]
 }
 
 func TestStandstillWithoutFaultsHasAMark(t *testing.T) {
@@ -195,8 +201,9 @@ func TestLossAfterAWipeKeepsItsOlderNames(t *testing.T) {
 			return w.judge().Violations
 		}
 		now, old := check(c.script), check(strings.ReplaceAll(c.script, "wipe; ", ""))[0]
-		if marksOf(now) != c.marks || !now[0].HasIdentity(old.Identity()) || now[0].Former != old.Former {
-			t.Errorf("%s: got %q, formerly %q and %q; want %q", c.script, marksOf(now), now[0].Previous, now[0].Former, c.marks)
+		isOldName := now[0].Identity() == old.Identity() || oldnames.Covers(old.Identity(), false, now[0])
+		if marksOf(now) != c.marks || !isOldName {
+			t.Errorf("%s: got %q, and %q without the wipe; want %q", c.script, marksOf(now), old.Identity(), c.marks)
 		}
 	}
 }

@@ -19,7 +19,7 @@ type keyHistory struct {
 	steps     uint64       // that its searches may still make
 	undecided bool
 	wrong     []wrongAnswer
-	diversion *Diversion // nil gives the names of names.CommitA7cda2a8, which blamed a failed delete by the history alone
+	diversion *Diversion
 
 	// These describe the history as the clients have reported it.
 	writers   map[string]*operation // by value
@@ -32,7 +32,7 @@ type keyHistory struct {
 	lacking []*operation    // see missesOfOneServer
 }
 
-// wrongAnswer is an answer that the checker has refused. Its violation has the identity of earlier versions.
+// wrongAnswer is an answer that the checker has refused. Its violation lacks the mark of its harm.
 type wrongAnswer struct {
 	at        int // position in runState.history
 	harm      harm

@@ -66,7 +66,7 @@ func (ch *keyCheck) judge(j *verdict) {
 	parts := *ch
 	parts.runState = ch.inParts()
 	history := parts.history
-	if ch.plan.TTL > 0 || ch.plan.model == setModel { // leaseCheck checks locks that expire, and nameHarms checks sets
+	if ch.plan.TTL > 0 || ch.plan.model == setModel { // leaseCheck checks locks that expire, and judgeKeys checks sets
 		history = nil
 	}
 	found, err := historyOf(history, ch.plan.weak()).Judge(ch.budget())
@@ -95,21 +95,6 @@ func (ch *keyCheck) judge(j *verdict) {
 
 // judgeKeys adds a violation for each harm of each key. It returns these harms, and the keys that need more steps.
 func (ch *keyCheck) judgeKeys(found *recorded.Judgement, j *verdict) (harms []harm, undecided []string) {
-	var now, older verdict
-	harms, undecided = ch.nameHarms(found, &now, false)
-	if len(now.wrongKeys) > 0 && slices.ContainsFunc(ch.history, isFailedDelete) {
-		ch.nameHarms(found, &older, true)
-	}
-	for _, v := range names.Inherit(now.Violations, older.Violations, names.CommitA7cda2a8) {
-		names.RenameByDelete(&v)
-		j.Violations = append(j.Violations, v)
-	}
-	j.wrongKeys = append(j.wrongKeys, now.wrongKeys...)
-	return harms, undecided
-}
-
-// nameHarms is judgeKeys with the names of today, or with those of names.CommitA7cda2a8.
-func (ch *keyCheck) nameHarms(found *recorded.Judgement, j *verdict, hasOlderNames bool) (harms []harm, undecided []string) {
 	var wrong []*keyHistory
 	for _, key := range ch.keyNames() {
 		refused := slices.ContainsFunc(found.Refused, func(r recorded.Refusal) bool { return r.Key == key })
@@ -119,9 +104,6 @@ func (ch *keyCheck) nameHarms(found *recorded.Judgement, j *verdict, hasOlderNam
 			continue
 		}
 		k := ch.keyHistory(key, ch.budget())
-		if hasOlderNames {
-			k.diversion = nil
-		}
 		if refused || open && len(found.Refused) > 0 { // after a refusal, the checker has not searched for long
 			k.judge()
 			open = k.undecided
@@ -148,15 +130,16 @@ func (ch *keyCheck) nameHarms(found *recorded.Judgement, j *verdict, hasOlderNam
 			h := a.harm.among(harms)
 			v := h.named(a.violation)
 			v.Parts.Headline = k.headlineOf(a, h, v)
-			if all := v.Parts.Headline + strings.Join(names.Symptoms(v, names.Commit7ad81bb7), "\n"); !named[all] { // an old seed file can expect each previous name
-				j.Violations, named[all] = append(j.Violations, v), true
+			if name := v.Parts.Headline + v.Identity(); !named[name] {
+				names.RenameByDelete(&v)
+				j.Violations, named[name] = append(j.Violations, v), true
 			}
 		}
 	}
 	return harms, undecided
 }
 
-// violation returns the violation of an answer that fits into no order, with the identity of earlier versions.
+// violation returns the violation of an answer that fits into no order. harm.named gives it its mark.
 func (k *keyHistory) violation(r *recorded.Refusal, weak bool) checker.Violation {
 	w := k.run
 	wrong := w.history[r.Misfit.Line]
@@ -168,19 +151,7 @@ func (k *keyHistory) violation(r *recorded.Refusal, weak bool) checker.Violation
 	if w.plan.weak() && wrong.isRead() {
 		return k.neverHad(r)
 	}
-	named := k.proof(r, weak)
-	v := contradiction("not-linearizable", fmt.Sprintf("%s has no legal order once %s returned", wrong.Key, wrong.name()), named)
-	switch {
-	case r.Unwritten != nil && r.Unwritten.Present && wrong.verb.does != readsLog:
-		v.Mark += " saw a value that no client wrote"
-	case r.Misfit.Kind == checker.OpGet:
-		v.Mark += " missed a write"
-	case wrong.refused():
-		v.Mark += " was refused"
-	default:
-		v.Mark += " succeeded"
-	}
-	return v
+	return contradiction("not-linearizable", fmt.Sprintf("%s has no legal order once %s returned", wrong.Key, wrong.name()), k.proof(r, weak))
 }
 
 // evidence returns the operation with the wrong answer, and then those that most likely contradict it.

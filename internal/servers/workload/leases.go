@@ -9,7 +9,6 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/leases"
-	"raftsim/internal/check/names"
 	"raftsim/sim"
 )
 
@@ -177,9 +176,8 @@ func (ch *leaseCheck) leaseViolation(ops []*operation, c leases.Conflict) checke
 		text += fmt.Sprintf(" (%v with the clocks of this run)", least)
 	}
 	v := contradiction(LeaseEndedEarly, text, []*operation{o, lease})
-	v = ch.between(harm{}, lease, o).renamed(v, harm.when)
-	names.Set(&v, names.Commit42a42530, "") // these releases had no leases
-	names.Set(&v, names.Commit7ad81bb7, "")
+	h := ch.between(harm{}, lease, o)
+	v = h.marked(v, h.when())
 	if o.client == lease.client && o.verb.does == acquires {
 		v.Detail += withAdvice("The server must refuse acquire also for the holder")
 	}

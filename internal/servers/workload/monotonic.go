@@ -29,7 +29,7 @@ func (k *keyHistory) readsBack() (all []checker.Violation, decided bool) {
 	for at := first; at >= 0 && at < len(changes); at++ {
 		c := changes[at]
 		if h := k.run.between(harm{}, c.before, c.read); !named[h] && (at == first || k.goesBack(c)) {
-			all, named[h] = append(all, h.renamed(wentBack(ops, changes[:at+1]), harm.when)), true
+			all, named[h] = append(all, h.marked(wentBack(ops, changes[:at+1]), h.when())), true
 		}
 	}
 	return all, true

@@ -43,7 +43,7 @@ func (run *runState) Named(v checker.Violation) checker.Violation {
 	// A standstill that needs no fault is not the one that a fault causes.
 	isStandstill := v.Property == checker.Liveness && v.Rule != LeaseNeverEnds
 	if isStandstill && run.config.Faults != nil && len(run.config.Faults()) == 0 {
-		return renamed(v, "without faults")
+		return marked(v, checker.CalmMark)
 	}
 	return v
 }

@@ -10,7 +10,6 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/check/names"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/run/kind"
 	"raftsim/sim"
@@ -171,7 +170,7 @@ func (ch *ownCheck) reject(name, text string, calls []int64) {
 		v.Parts.Headline = fmt.Sprintf("%s is broken: %.500s", promise, text)
 	}
 	if !isPlain(name) {
-		names.Rename(&v, names.Commit42a42530, "the promise "+logs.Shortened(name))
+		v.Mark = "the promise " + logs.Shortened(name)
 	}
 	same, last := 0, 0
 	for i, other := range ch.verdict {

@@ -75,11 +75,7 @@ func (k *keyHistory) neverHad(r *recorded.Refusal) checker.Violation {
 	if lost := k.firstLost(r); lost != nil {
 		return unmarked(checker.Durability, writeLost, fmt.Sprintf("%s lacks the value of %s, but has that of a later append", wrong.name(), lost.name()), named)
 	}
-	v := unmarked(checker.SessionOrder, "stale-read-of-no-state", fmt.Sprintf("%s returned a state that %s never had until then", wrong.name(), wrong.Key), named)
-	if r.Misfit.Invoke == beginning {
-		v.Mark = wrong.Name + " saw a value that no client wrote"
-	}
-	return v
+	return unmarked(checker.SessionOrder, "stale-read-of-no-state", fmt.Sprintf("%s returned a state that %s never had until then", wrong.name(), wrong.Key), named)
 }
 
 // unmarked is contradiction for the rules of weak reads.

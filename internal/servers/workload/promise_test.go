@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/dev/fixedseed"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/past/oldnames"
 	"raftsim/sim"
 )
 
@@ -223,7 +224,7 @@ func play(w *Workload, script string) {
 	}
 }
 
-// The identities are those that earlier versions have printed.
+// The identities are those of commit 42a42530, which package oldnames must translate.
 func TestWrongAnswersOfWeakReads(t *testing.T) {
 	const invented, back = "SESS/stale-read-of-no-state: get saw a value that no client wrote", "SESS/read-went-back"
 	const both, onlyStale = "monotonic", "stale"
@@ -270,7 +271,9 @@ func TestWrongAnswersOfWeakReads(t *testing.T) {
 			if identity != "" {
 				continue
 			}
-			identity = cmp.Or(v.Former, v.Identity())
+			if identity = v.Identity(); oldnames.Covers(c.identity, false, v) {
+				identity = c.identity
+			}
 			for _, o := range v.Against.Operations {
 				if o.Client != 0 {
 					evidence = append(evidence, fmt.Sprintf("c%d#%d", o.Client, o.Seq))

@@ -4,12 +4,10 @@ package workload
 // outcomes of cas. This file names their cause. A version is any text, and may come again after a delete.
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/check/names"
 	"raftsim/sim"
 )
 
@@ -52,8 +50,6 @@ func (ch *positionCheck) blameVersions(all []checker.Violation, cause checker.Vi
 			continue
 		}
 		named := cause
-		names.Set(&named, names.Commit42a42530, names.In(v, names.Commit42a42530))
-		names.Set(&named, names.Commit7ad81bb7, cmp.Or(names.In(v, names.Commit7ad81bb7), v.Identity()))
 		named.Detail += ". So a cas went wrong: " + v.Detail
 		blamed = append(blamed, named)
 	}

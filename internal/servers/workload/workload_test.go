@@ -70,7 +70,7 @@ func TestLossAtOneServerShowsInTheFinalReads(t *testing.T) {
 		return s.serve(o)
 	})
 	wantViolation(t, o, "LIN/not-linearizable", "c1#2 put k1 c1-2 -> ok")
-	if detail := o.Violations[0].Detail; !strings.Contains(detail, "get k1 -> nothing") || !o.Violations[0].HasIdentity("LIN/not-linearizable: get missed a write") {
+	if detail := o.Violations[0].Detail; !strings.Contains(detail, "get k1 -> nothing") || !o.Violations[0].Harm.MissesWrite {
 		t.Error(detail, o.Violations[0].Mark)
 	}
 }
@@ -260,8 +260,8 @@ func TestNamesCountWhole(t *testing.T) {
 	}
 	all := slices.Concat(b.run.Findings.All(), b.Own.verdict)
 	for i, v := range all {
-		if v.Former == "" || slices.ContainsFunc(all, func(o checker.Violation) bool { return o != all[i] && o.HasIdentity(v.Identity()) }) {
-			t.Errorf("%q, formerly %q, also names another violation", v.Identity(), v.Former)
+		if v.Mark == "" || slices.ContainsFunc(all, func(o checker.Violation) bool { return o != all[i] && o.HasIdentity(v.Identity()) }) {
+			t.Errorf("%q also names another violation", v.Identity())
 		}
 	}
 	if len(all) != 2*len(names) {

@@ -11,9 +11,11 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
+	"raftsim/internal/past/oldnames"
 	"raftsim/internal/store"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
+	"raftsim/sim"
 )
 
 // Replayed is what a stored case did.
@@ -175,12 +177,14 @@ func (s *Shard) replay(r *Replayed) error {
 	if err != nil {
 		return err
 	}
+	s.rename(r, file, replayed.Result)
 	_, asStored := violationOf(replayed.Result, r.Identity)
 	if res := replayed.Result; res.EndedEarly && (!asStored || s.beginsKnown(r.Scenario, res)) {
 		file.Case.Options.Run.EarlyEnd = false // the rest of the run may have the finding, or one that counts
 		if replayed, err = s.run(file); err != nil {
 			return err
 		}
+		s.rename(r, file, replayed.Result)
 	}
 	r.made, r.before, r.result = file.Case, file.Expect.Similar, replayed.Result
 	r.symptom = file.Expect.Identity
@@ -221,6 +225,20 @@ func (s *Shard) replay(r *Replayed) error {
 		r.Outcome = store.OtherPath
 	}
 	return nil
+}
+
+// rename gives r today's name of its finding, if its file is from an older release and a run shows that finding.
+// The store then leads from the old name to the new one.
+func (s *Shard) rename(r *Replayed, file *scenarios.SeedFile, res *scenarios.Result) {
+	v, isRenamed := oldnames.Find(r.Identity, res.Violations)
+	if !isRenamed || !campaign.HasOldNames(file) {
+		return
+	}
+	past := map[string][]string{nameOf(v): {r.Identity}}
+	r.Identity, r.symptom = nameOf(v), sim.Printable(v.Identity())
+	s.counting.Lock()
+	defer s.counting.Unlock()
+	s.tally.Add(&store.Tally{Before: past, Earlier: past})
 }
 
 // run replays a seed file. A run that hangs is a violation.

@@ -281,12 +281,17 @@ func (s *Shard) State(identity string) store.State {
 	earlier := s.earlier()
 	s.counting.Lock()
 	defer s.counting.Unlock()
-	isPast := func(name string, version int) bool {
-		return earlier[name].State != "" && earlier[name].Naming <= version
-	}
 	state := earlier[identity].State
-	if former, version := s.tally.FormerOf(identity, isPast); state == "" && isPast(former, version) {
-		state = earlier[former].State
+	if state == "" {
+		naming := map[string]int{}
+		for name, f := range earlier {
+			if f.State != "" {
+				naming[name] = f.Naming
+			}
+		}
+		if former, version := s.tally.FormerOf(identity, naming); naming[former] <= version {
+			state = earlier[former].State
+		}
 	}
 	switch state {
 	case "":

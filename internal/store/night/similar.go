@@ -51,6 +51,7 @@ func (s *Shard) findMoved(r *Replayed, file *scenarios.SeedFile, replayed *campa
 		s.omit(PartSimilar, r.Identity, err)
 		return false
 	}
+	s.rename(r, file, res)
 	_, shows := violationOf(res, r.Identity)
 	if _, fails := violationOf(res, found.Identity); shows || fails {
 		r.made, r.result = found.Case, res

@@ -79,12 +79,6 @@ func (s *Shard) noteFormer(v checker.Violation) {
 	if past.Before != "" {
 		s.tally.Add(&store.Tally{Before: map[string][]string{name: {past.Before}}})
 	}
-	if past.Former != "" {
-		s.tally.Add(&store.Tally{Former: map[string]string{name: past.Former}})
-	}
-	if past.Formers != nil {
-		s.tally.Add(&store.Tally{Formers: map[string][]string{name: past.Formers}})
-	}
 }
 
 // noteFormers is noteFormer for the violations of a run that Count has not got.

@@ -43,8 +43,8 @@ func TestKnownFindingInAFile(t *testing.T) {
 			return checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable", Mark: mark}
 		}
 		known, other := marked("get missed a write"), marked("cas missed a write")
-		renamed := marked("get missed a put")
-		renamed.Former = known.Identity()
+		renamed := marked("get saw an old value")
+		renamed.Harm.MissesWrite = true
 		for _, run := range []struct{ all, left []checker.Violation }{
 			{[]checker.Violation{known, other}, []checker.Violation{other}},
 			{[]checker.Violation{known, known, renamed}, nil},
@@ -61,7 +61,7 @@ func TestKnownFindingInAFile(t *testing.T) {
 
 func TestKnownStandstillCoversNoneWithoutFaults(t *testing.T) {
 	usual := checker.Violation{Property: checker.Liveness, Rule: "no-progress"}
-	calm := checker.Violation{Property: checker.Liveness, Rule: "no-progress", Mark: "without faults", Former: usual.Identity()}
+	calm := checker.Violation{Property: checker.Liveness, Rule: "no-progress", Mark: "without faults"}
 	k := Known{entries: []KnownEntry{{Rule: usual.Signature(), Finding: usual.Identity()}}}
 	res := &scenarios.Result{Violations: []checker.Violation{usual, calm}}
 	k.Accept("mixed", res, time.Time{})

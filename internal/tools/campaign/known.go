@@ -18,6 +18,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
+	"raftsim/internal/past/oldnames"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
@@ -41,7 +42,7 @@ import (
 //	version = 4                # of that name, as the campaign prints it
 //	rate = "4/60"              # optional: a store accepts the finding in so many runs
 //
-// It covers no other finding. Without a version, it also covers the findings that had its name in an earlier release.
+// It covers no other finding. Without a version, it also covers the findings into which package oldnames translates its name.
 type Known struct{ entries []KnownEntry }
 
 // readsDetails reports whether an entry looks at the text of violations. k may be nil.
@@ -466,13 +467,19 @@ func (e *KnownEntry) Matches(scenario string, v checker.Violation) bool {
 	if e.Scenario != "" && e.Scenario != scenario || !strings.Contains(v.Detail, e.Detail) {
 		return false
 	}
-	return e.Named().Covers(v)
+	return e.Named().Covers(v) || e.Version == 0 && oldnames.Covers(e.Finding, e.Exact, v)
+}
+
+// MayHaveMeant reports whether the entry is from a release that may have given its name to a violation. It is for the other
+// packages of raftsim.
+func (e *KnownEntry) MayHaveMeant(v checker.Violation) bool {
+	return e.Version < oldnames.NextVersion && oldnames.MayBe(e.Finding, v)
 }
 
 // Named returns the part of the entry that names findings. It is for the other packages of raftsim.
 func (e *KnownEntry) Named() names.Entry {
 	limits := names.Limits{Symptoms: names.Lines(e.Symptoms), Callers: names.Lines(e.Stacks)}
-	return names.Entry{Rule: e.Rule, Finding: e.Finding, Exact: e.Exact, Version: e.Version, Limits: limits, Checksums: e.Callers}
+	return names.Entry{Rule: e.Rule, Finding: e.Finding, Version: e.Version, Limits: limits, Checksums: e.Callers}
 }
 
 // Rename gives new names to the entry at a position of Entries. It is for the other packages of raftsim.

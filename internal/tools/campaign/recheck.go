@@ -8,8 +8,10 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
+	"raftsim/internal/past/oldnames"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
+	"raftsim/sim"
 )
 
 // SearchOf returns the configuration of a search for the finding of a seed file, with at most so many runs.
@@ -47,6 +49,9 @@ func (r *Replayed) Recheck(ctx context.Context, f *scenarios.SeedFile, c shrink.
 	case shown == nil:
 	case shown == similar.Found:
 		r.Outcome = Moved
+		if HasOldNames(f) {
+			f.Expect.Signature, f.Expect.Identity = sim.Printable(shown.Signature), sim.Printable(shown.Identity)
+		}
 	case shown.Signature == c.Signature:
 		r.Outcome = Another
 	default:
@@ -64,6 +69,9 @@ func RecheckFile(ctx context.Context, c shrink.Config, f *scenarios.SeedFile) (*
 				accept(res)
 			}
 		}
+	}
+	if HasOldNames(f) {
+		c.IsRenamed = func(v checker.Violation) bool { return oldnames.MayBe(c.Identity, v) }
 	}
 	now, err := shrink.Recheck(ctx, c, f.Expect.Similar)
 	if now == nil {

@@ -128,6 +128,7 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 }
 
 // Replay is the function Replay, but known violations do not count. The finding that the file records always does.
+// If f is from an older release, that finding gets the name that it has in the run.
 func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOptions, hang time.Duration) (*Replayed, error) {
 	took := make(effects)
 	o.CheckOnce = true
@@ -142,12 +143,14 @@ func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenar
 	if err != nil {
 		return nil, err
 	}
+	Rename(f, res.Violations)
 	if outcome(f.Expect, res, 0) != Reproduced {
 		k.Accept(f.Case.Scenario, res, time.Now())
 	}
 	if res.EndedEarly && len(res.Known) > 0 && len(res.Violations) == 0 { // the rest of the run may have one that counts
 		whole, c := *f, *f.Case
 		whole.Case, c.Options.Run.EarlyEnd = &c, false
+		defer func() { f.Expect = whole.Expect }()
 		return k.Replay(cat, &whole, scenarios.RunOptions{Stop: o.Stop}, hang)
 	}
 	unstated := f.Expect.Verdict == scenarios.Unstated

@@ -31,6 +31,8 @@ type Config struct {
 	// Identity is that of the finding to keep, see checker.Violation.Identity. "": that of the first violation
 	// of the rule that is not known.
 	Identity string
+	// IsRenamed reports whether a similar run shows that finding under a newer name. It may be nil.
+	IsRenamed func(checker.Violation) bool
 	// Known removes known violations from the result of a run, see scenarios.Result.Accept. A case in which
 	// the violation is a known one does not show the bug. It may be nil, and must be safe for concurrent use.
 	Known func(*scenarios.Result)

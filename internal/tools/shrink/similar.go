@@ -149,7 +149,8 @@ func (s *similar) run(worker int, r *similarRun) {
 	}
 	res, err := s.runners[worker].Run(r.made, o)
 	isWanted := func(v checker.Violation) bool {
-		return c.Identity == "" && v.Signature() == c.Signature || names.Has(v, c.Identity)
+		isRenamed := c.IsRenamed != nil && c.IsRenamed(v)
+		return c.Identity == "" && v.Signature() == c.Signature || names.Has(v, c.Identity) || isRenamed
 	}
 	if err == nil && c.needsCauses(res) && !slices.ContainsFunc(res.Violations, isWanted) {
 		res, err = s.runners[worker].Run(r.made, scenarios.RunOptions{NoRemarks: true, Stop: stopper{s.ctx}})

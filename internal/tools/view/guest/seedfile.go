@@ -16,6 +16,7 @@ import (
 // because the command explain is about that one too.
 func Focus(rec *record.Record, file *scenarios.SeedFile) {
 	rec.CutShort = campaign.CutShort(file)
+	campaign.RenameByRecord(file, rec)
 	at := slices.IndexFunc(rec.Findings, func(f record.Finding) bool { return isExpected(&f, file.Expect) })
 	if at < 0 {
 		at = slices.IndexFunc(rec.Findings, func(f record.Finding) bool { return names.Breaks(f.Violation, file.Expect.Signature) })

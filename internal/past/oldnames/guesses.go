@@ -1,0 +1,100 @@
+package oldnames
+
+// This file has the old names that cannot be translated. It says of which violations each may have been the name.
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/check/names"
+)
+
+// Find returns the violation of a run that most likely had an old name. It finds none if a violation still has that name.
+func Find(old string, all []checker.Violation) (v checker.Violation, isRenamed bool) {
+	if slices.ContainsFunc(all, func(v checker.Violation) bool { return names.Has(v, old) }) {
+		return v, false
+	}
+	at := slices.IndexFunc(all, func(v checker.Violation) bool { return Covers(old, false, v) })
+	if at < 0 {
+		at = slices.IndexFunc(all, func(v checker.Violation) bool { return MayBe(old, v) })
+	}
+	if at < 0 {
+		return v, false
+	}
+	return all[at], true
+}
+
+const ruleLinearizable, rulePosition = "LIN/not-linearizable", "LIN/wrong-position"
+
+// MayBe reports whether an older release may have given a name to a violation.
+func MayBe(old string, v checker.Violation) bool {
+	if Covers(old, false, v) {
+		return true
+	}
+	switch rule, mark := checker.SplitIdentity(old); rule {
+	case ruleEnded:
+		return v.Signature() == rule && mayBeExit(mark, v)
+	case ruleFailed, ruleStuck, ruleExited:
+		return v.Property == checker.Test && mayBeOfTest(rule, mark, v)
+	case ruleLinearizable:
+		return mayBeResponse(mark, v)
+	case rulePosition: // until 57fe1b96, also if a power loss had taken the write
+		return v.Harm.LostWrite
+	case "LIN/own-judge": // 42a42530 dropped the signs and foreign letters from the name of a promise
+		return v.Signature() == rule && strings.HasPrefix(v.Mark, "the promise ")
+	case names.RuleMissingSync:
+		return mayBeSync(mark, v.MissingSync)
+	}
+	return false
+}
+
+// mayBeSync knows that 6242ed6b named a generic function by the end of its type arguments, and blamed a sync for a bug of the recovery.
+func mayBeSync(old string, m checker.MissingSync) bool {
+	call, _, _ := strings.Cut(old, " in ")
+	return call == "the "+m.Call && (m.IsRecovery || strings.Contains(old, "]"))
+}
+
+func mayBeExit(old string, v checker.Violation) bool {
+	isOfSignal := strings.HasPrefix(v.Mark, "SIG")
+	switch {
+	case !strings.Contains(old, ": ") && !strings.HasSuffix(old, unknownReason) && !strings.HasPrefix(old, "SIG"):
+		// 42a42530 took the last line, and not the error. Programs in WebAssembly still have such marks.
+		return isOfSignal || strings.Contains(v.Mark, ": ") || strings.HasSuffix(v.Mark, unknownReason)
+	case strings.Contains(old, ", opened "): // 6242ed6b had type arguments in its calls
+		return strings.Contains(old, "]") && strings.Contains(v.Mark, ", opened ")
+	case strings.HasPrefix(old, "panic: "):
+		return false
+	}
+	// Until a7cda2a8, the handler of a signal named the exit. Until 6242ed6b, the last words named a failed start.
+	return isOfSignal || strings.Contains(v.Limitations, " logged: ")
+}
+
+const unknownReason = " for an unknown reason"
+
+// topTest matches the top-level test at the start of a mark.
+var topTest = regexp.MustCompile(`^(Test|Example|Fuzz|Benchmark)[^/:, ]*`)
+
+// mayBeOfTest accepts each failure of the same top-level test. Its subtests, its specs and the lines of its other goroutines
+// have changed its name, and even its rule.
+func mayBeOfTest(rule, old string, v checker.Violation) bool {
+	test := topTest.FindString(old)
+	if test == "" || v.Test == "" {
+		return v.Signature() == rule
+	}
+	return slices.ContainsFunc(strings.Fields(v.Test), func(failing string) bool { return topTest.FindString(failing) == test })
+}
+
+func mayBeResponse(old string, v checker.Violation) bool {
+	const ofDelete = " saw a delete that had no effect"
+	isOfCondition := strings.Contains(old, " succeeded") || strings.Contains(old, " was refused")
+	switch {
+	case v.Signature() == rulePosition: // until 7ad81bb7, a wrong version showed only as a wrong cas
+		return isOfCondition || firstResponse.MatchString(old)
+	case firstResponse.MatchString(old):
+		return v.Harm.MissesWrite || v.Harm.WrongValue
+	}
+	// Until a7cda2a8, the history alone told a failed delete from a lost write.
+	return v.Harm.MissesWrite && strings.HasSuffix(old, ofDelete) != strings.HasSuffix(v.Mark, ofDelete)
+}

@@ -1,0 +1,32 @@
+package campaign
+
+// This file gives today's names to the findings of older seed files.
+
+import (
+	"raftsim/checker"
+	"raftsim/internal/past/oldnames"
+	"raftsim/scenarios"
+	"raftsim/scenarios/record"
+	"raftsim/sim"
+)
+
+// HasOldNames reports whether a seed file is from a release whose names package oldnames translates.
+func HasOldNames(f *scenarios.SeedFile) bool {
+	return f.Case.Options.Run.Behaviour < oldnames.NextBehaviour
+}
+
+// Rename takes the violations of a run of a seed file. If one is its finding under today's name, f gets that name.
+func Rename(f *scenarios.SeedFile, shown []checker.Violation) {
+	if v, isRenamed := oldnames.Find(f.Expect.Identity, shown); isRenamed && HasOldNames(f) {
+		f.Expect.Signature, f.Expect.Identity = sim.Printable(v.Signature()), sim.Printable(v.Identity())
+	}
+}
+
+// RenameByRecord is Rename for the record of that run.
+func RenameByRecord(f *scenarios.SeedFile, r *record.Record) {
+	var shown []checker.Violation
+	for _, finding := range r.Findings {
+		shown = append(shown, finding.Violation)
+	}
+	Rename(f, shown)
+}
