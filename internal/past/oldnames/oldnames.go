@@ -104,7 +104,7 @@ func responseBecame(old, today string) bool {
 	case "saw a value that no client wrote":
 		starts = append(starts, verb+" saw the value of a refused cas")
 	case "missed a write":
-		starts = append(starts, verb+" saw an ", verb+" saw a delete ", verb+" saw the value ", verb+" saw writes ", verb+" skipped ",
+		starts = append(starts, verb+" saw an old value", verb+" saw a delete ", verb+" saw the value ", verb+" saw writes ", verb+" skipped ",
 			"a write was lost ", "one server lacks a write", names.DeletedKey)
 	}
 	return hasAnyPrefix(today, starts...)
