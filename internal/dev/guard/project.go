@@ -238,6 +238,11 @@ var table = []room{
 	{name: "internal/servers/output", floor: 6, below: 5, imports: []string{"internal/crash/...", "internal/engine/native", "internal/servers/journal", "internal/servers/requests"}},
 	{name: "internal/servers/leaders", floor: 6, below: 5, imports: []string{"internal/servers/journal", "internal/servers/clusterfile"}},
 	{name: "internal/servers/holds", floor: 6, below: 5, imports: []string{"internal/servers/journal", "internal/servers/output", "internal/servers/nemesis", "internal/engine/native"}},
+	{name: "internal/servers/majority", floor: 6, below: 5, imports: []string{"internal/servers/clusterfile"}},
+	{name: "internal/servers/setups", floor: 6, below: 5, imports: []string{
+		"internal/servers/clusterfile", "internal/servers/nemesis", "internal/servers/workload", "internal/servers/leaders", "internal/servers/holds",
+		"internal/servers/majority", "internal/servers/journal", "internal/engine/linux/sockets",
+	}},
 	{name: "internal/servers/defects", floor: 6, imports: []string{"checker", "internal/check/names", "internal/engine/build", "internal/engine/program"}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{"internal/servers/...", "internal/crash/...", "internal/bundle", "internal/store/plaindata"}},
 	{name: "internal/gotest", floor: 6, below: 6, imports: []string{"internal/crash/...", "internal/bundle"}},

@@ -77,7 +77,7 @@ func (n *node) hitChild(child *native.Process, d sim.Disturbance) {
 		length := max(min(time.Duration(d.Value.For), w.nemesis.Window()-time.Duration(w.stage.Kernel.Now())), time.Millisecond)
 		w.counts.pausedChildren++
 		w.note(n.Proc, kindChildPaused, fmt.Sprintf("has a child that is paused for %s: %s", sentences.Roughly(length), name), "process", child.Name(), "mark", 1)
-		n.holdUp(length)
+		n.world.majority.HoldUp(n.Proc, length)
 		n.life.trouble.skip(n, length)
 		n.interruptCalls(child)
 		child.PauseAlone(length)
@@ -99,7 +99,7 @@ func nameOfChild(child *native.Process) string {
 func (n *node) noteKill(child *native.Process, where string) {
 	n.world.note(n.Proc, kindChildKilled, "has a child that is killed"+where+": "+nameOfChild(child), "process", child.Name(), "mark", 1)
 	n.loseChild(child)
-	n.world.unsettle(0)
+	n.world.majority.Unsettle(0)
 }
 
 // killsCaller implements native.Config.KillsCaller.

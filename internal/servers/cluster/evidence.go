@@ -71,7 +71,10 @@ func (w *world) evidence() evidence.Counts {
 	w.addUnreached(&c)
 	w.workload.AddEvidence(&c)
 	w.addJumpEvidence(&c)
-	w.addSetupEvidence(&c)
+	w.setups.AddEvidence(&c)
+	if c.WithFaults > 0 && w.switches.Setups {
+		w.setups.AddNeeds(&c)
+	}
 	w.addSnapshotCrashes(&c)
 	if c.WithFaults > 0 && !w.workload.Bulk.HasGivenUp() {
 		c.Snapshots.FirstLongSeed = nemesis.FirstLongHistory(w.file)

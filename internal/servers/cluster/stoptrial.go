@@ -88,7 +88,8 @@ func (s *stopTrials) try(c contract.Config, server sim.ProcID, life uint64, goOn
 		return err
 	}
 	w.referee.Rules, w.switches.EndsAtOnce, w.window.waits = noRules{}, false, false
-	w.faultsEnded, w.rolling.active, w.setups.due = true, false, nil
+	w.faultsEnded, w.rolling.active = true, false
+	w.setups.DropDue()
 	w.stopFaults()
 	t := &stopTrial{node: w.node(server)}
 	goOn(t)
@@ -181,7 +182,7 @@ func (t *stopTrial) outlivesInView(length time.Duration) bool {
 // awaitExit takes away one reason to wait after the other: the faults, the clients and old connections, the peers, jobs, and long timers.
 func (t *stopTrial) awaitExit(calm *calmStop, hasOutage bool) *checker.Violation {
 	w := t.world
-	held := time.Duration(max(t.absence.heldUntil, sim.Time(w.config.Window)) - w.stage.Kernel.Now())
+	held := time.Duration(max(w.majority.HeldUntil(t.Proc), sim.Time(w.config.Window)) - w.stage.Kernel.Now())
 	if !t.outlives(max(held, 0) + grace(w.file)) {
 		return nil
 	}

@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"cmp"
+
 	"raftsim/internal/engine/native"
 	"raftsim/sim"
 )
@@ -14,6 +16,7 @@ func (v view) Ready(id sim.ProcID) bool { return v.Up(id) && v.node(id).life.rea
 func (v view) Serves() bool             { return v.workload.Serves() }
 func (v view) Answers() uint64          { return v.workload.Answers() }
 func (v view) HasFormed() bool          { return v.window.formed() }
+func (v view) FaultsHaveEnded() bool    { return v.faultsEnded }
 func (v view) FaultsSoFar() uint64      { return v.faultsSoFar() }
 
 func (v view) Process(id sim.ProcID) *native.Process {
@@ -24,4 +27,5 @@ func (v view) Process(id sim.ProcID) *native.Process {
 }
 
 func (v view) WakeProcess(id sim.ProcID)     { v.node(id).wake() }
+func (v view) WithholdVerdict(why string)    { v.cutOff = cmp.Or(v.cutOff, why) }
 func (v view) Queue(timed []sim.Disturbance) { v.queue(timed) }

@@ -1,4 +1,4 @@
-package cluster
+package setups
 
 import (
 	"raftsim/faults"
@@ -16,23 +16,22 @@ type gate struct {
 }
 
 // keepsAtGate reports whether the gate keeps a packet back.
-func (n *node) keepsAtGate(ev sim.Event) bool {
-	p := n.world.setups.player
-	if p == nil || p.gate.from == 0 || n.isClient() {
+func (p *player) keepsAtGate(to sim.ProcID, ev sim.Event) bool {
+	if p.gate.from == 0 {
 		return false
 	}
 	g, packet := &p.gate, p.stage.Network.Packet(ev.Payload)
 	if packet.From >= stage.ClientBase {
 		return false
 	}
-	isForward, isBackward := g.from.Has(packet.From) && g.to.Has(n.Proc), g.to.Has(packet.From) && g.from.Has(n.Proc)
+	isForward, isBackward := g.from.Has(packet.From) && g.to.Has(to), g.to.Has(packet.From) && g.from.Has(to)
 	isKept := isForward || isBackward
 	if g.onlyData {
 		isKept = isForward && sockets.HasData(packet.Label)
 	}
 	if isKept {
 		g.kept = append(g.kept, ev)
-		p.counts.lagged++
+		p.keptPackets++
 	}
 	return isKept
 }

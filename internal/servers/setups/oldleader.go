@@ -1,4 +1,4 @@
-package cluster
+package setups
 
 // The setup ask-old-leader. It only delays packets, which a network may do for any time. So without the words suspend and clocks,
 // a correct lease has expired when the old leader gets the read.
@@ -82,9 +82,9 @@ func (p *player) askOldLeader(s nemesis.Setup) bool {
 func (p *player) awaitConfirmation(s nemesis.Setup, leader, follower sim.ProcID, hasSuccessor func() bool) {
 	if s.Has(nemesis.DeafFollower) && p.inject(nemesis.PurposeRepartition) {
 		p.say(follower, "gets nothing from the leader %s for a while", stage.NameOf(leader))
-		p.Block(leader, follower)
+		p.cluster.Block(leader, follower)
 		isElected := p.wait(3*p.file.Timeout, hasSuccessor)
-		p.Unblock(leader, follower)
+		p.cluster.Unblock(leader, follower)
 		if isElected {
 			return
 		}
@@ -107,32 +107,31 @@ func (p *player) stopLeader(server sim.ProcID, s nemesis.Setup) (goOn func()) {
 	p.hold = hold{server: server, since: p.now()}
 	switch {
 	case s.Has(nemesis.Pause) && p.injectAt(server, faults.PurposePause):
-		p.Pause(server)
-		return func() { p.Resume(server) }
+		p.cluster.Pause(server)
+		return func() { p.cluster.Resume(server) }
 	case s.Has(nemesis.Suspend) && p.injectAt(server, faults.PurposeSuspend):
 		p.say(server, "is suspended, and its clocks stand still")
-		p.Suspend(server)
-		return func() { p.Wake(server) }
+		p.cluster.Suspend(server)
+		return func() { p.cluster.Wake(server) }
 	}
 	p.hold.bothWays = p.inject(nemesis.PurposeLag)
 	return func() {}
 }
 
-// keepsForSetup reports whether the setup keeps a packet back.
-func (n *node) keepsForSetup(ev sim.Event) bool {
-	p := n.world.setups.player
-	if p == nil || p.hold.server == 0 || n.isClient() {
+// keepsInHold reports whether the hold keeps a packet back.
+func (p *player) keepsInHold(to sim.ProcID, ev sim.Event) bool {
+	if p.hold.server == 0 {
 		return false
 	}
 	h, packet := &p.hold, p.stage.Network.Packet(ev.Payload)
 	passes := h.open.Has(packet.From) && packet.Sent < h.electedAt
-	isInbound := n.Proc == h.server && packet.From < stage.ClientBase && !passes
+	isInbound := to == h.server && packet.From < stage.ClientBase && !passes
 	isOutbound := h.bothWays && packet.From == h.server && packet.Sent > h.since
 	if isInbound || isOutbound {
 		h.kept = append(h.kept, ev)
 	}
 	if isOutbound {
-		p.counts.lagged++
+		p.keptPackets++
 	}
 	return isInbound || isOutbound
 }

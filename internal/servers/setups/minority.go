@@ -1,4 +1,4 @@
-package cluster
+package setups
 
 // The setups minority-kill, minority-power and minority-cut, and their rule: while a minority of a kind is out, and all other
 // servers work, a read and a write must get a response within the key recovery.
@@ -16,13 +16,15 @@ import (
 	"raftsim/checker"
 	"raftsim/faults"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/sim"
 )
 
-const ruleNoFailover = "no-failover"
+// RuleNoFailover is the rule of liveness that these setups check.
+const RuleNoFailover = "no-failover"
 
 // minorities is the state of these setups in a series.
 type minorities struct {
@@ -43,7 +45,7 @@ type outage struct {
 func (p *player) takeMinorityOut(line sim.Disturbance) bool {
 	first, fault := nemesis.FirstOfMinority(line.Value), nemesis.FaultOfMinority(line.Key.Purpose())
 	for p.awaitWholeCluster() {
-		leader, began := p.Leader(), p.now()
+		leader, began := p.cluster.Leader(), p.now()
 		o := p.beginOutage(cmp.Or(first, leader), fault)
 		if o.side == 0 {
 			return false
@@ -55,12 +57,12 @@ func (p *player) takeMinorityOut(line sim.Disturbance) bool {
 		p.endOutage(o)
 		if o.missed == nil || p.minorities.hasRested {
 			const leastTimeouts = 2
-			p.sleep(max(leastTimeouts*p.file.Timeout, min(p.now().Sub(began), p.recovery()))) // retries have slowed down meanwhile
+			p.sleep(max(leastTimeouts*p.file.Timeout, min(p.now().Sub(began), p.recovery))) // retries have slowed down meanwhile
 			return o.served || o.missed != nil
 		}
-		p.say(0, "the cluster gets %v to settle, and then another try", p.recovery())
+		p.say(0, "the cluster gets %v to settle, and then another try", p.recovery)
 		p.minorities.hasRested = true
-		p.sleep(p.recovery())
+		p.sleep(p.recovery)
 		if o.side.Has(leader) {
 			first = 0
 		}
@@ -69,47 +71,38 @@ func (p *player) takeMinorityOut(line sim.Disturbance) bool {
 }
 
 func (p *player) countOutage(hasVerdict bool) {
-	p.setups.outages += evidence.One(hasVerdict)
-	p.setups.skipsOutage = p.setups.skipsOutage || !hasVerdict
+	p.outages += evidence.One(hasVerdict)
+	p.skipsOutage = p.skipsOutage || !hasVerdict
 }
 
 // awaitWholeCluster reports whether all servers work, and have responded to a read and a write.
 func (p *player) awaitWholeCluster() bool {
-	if p.minorities.isOver || p.hasLastingExcuse() {
+	if p.minorities.isOver || p.majority.HasLastingExcuse() {
 		return false
 	}
 	p.restoreCalm()
-	isWhole := func() bool { return !p.rolling.active && p.workload.Serves() && p.worksWithout(0) }
-	if !p.wait(p.recovery(), isWhole) && !p.isCutShort() {
-		p.presumeReady()
+	isWhole := func() bool { return !p.cluster.Status().IsUpgrading && p.workload.Serves() && p.worksWithout(0) }
+	if !p.wait(p.recovery, isWhole) && !p.isCutShort() {
+		p.cluster.PresumeReady()
 	}
 	p.minorities.isOver = !isWhole() || p.firstUnanswered(0) != nil
 	return !p.minorities.isOver
 }
 
-// presumeReady is for servers that write the line of the key ready only at their first start. They have had all the time for it.
-func (w *world) presumeReady() {
-	for _, n := range w.servers() {
-		if n.lacksOnlyLine() {
-			n.life.logReady = true
-			n.checkReady()
-		}
-	}
-}
-
 // worksWithout reports whether all servers outside a side are ready, reach each other, and have no excuse.
-func (w *world) worksWithout(side faults.Side) bool {
-	working := w.connected()
-	isHindered := func(n *node) bool { return !side.Has(n.Proc) && !slices.Contains(working, n) }
-	return !slices.ContainsFunc(w.servers(), isHindered) && !w.hasLastingExcuse()
+func (p *player) worksWithout(side faults.Side) bool {
+	hindered := faults.SideOf(p.stage.Servers...) &^ side &^ faults.SideOf(p.majority.Connected()...)
+	return hindered == 0 && !p.majority.HasLastingExcuse()
 }
 
-func (w *world) hasLastingExcuse() bool { return len(w.memberships) > 0 || w.hasLastingFault() }
+func (d *Director) roleOf(server sim.ProcID) *clusterfile.Role {
+	return d.file.RoleOf(server, d.config.Servers)
+}
 
 // beginOutage takes a server out, and as many of the next ones as its kind can do without.
 func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
 	o := outage{fault: fault}
-	if first == 0 || !p.node(first).role.OwesFailover(p.file.Lineup(p.config.Servers)) {
+	if first == 0 || !p.roleOf(first).OwesFailover(p.file.Lineup(p.config.Servers)) {
 		return o
 	}
 	voters := p.leaders.VotersWith(first)
@@ -118,7 +111,7 @@ func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
 		most = min(most, 1)
 	}
 	for _, server := range append([]sim.ProcID{first}, p.after(first, voters&^faults.SideOf(first))...)[:most] {
-		if n := p.node(server); !n.role.NoFailover && !n.isSpared() && !p.nemesis.Excepts(server, fault) {
+		if !p.roleOf(server).NoFailover && !p.cluster.Server(server).IsSpared && !p.nemesis.Excepts(server, fault) {
 			o.side |= faults.SideOf(server)
 		}
 	}
@@ -128,7 +121,7 @@ func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
 	}
 	for _, server := range p.after(0, o.side) {
 		p.restart(server, fault)
-		p.node(server).CancelRestart()
+		p.cluster.Server(server).CancelRestart()
 	}
 	return o
 }
@@ -136,22 +129,23 @@ func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
 func (p *player) endOutage(o outage) {
 	p.cut(0)
 	for _, server := range p.after(0, o.side) {
-		if n := p.node(server); !n.up() && !n.GivenUp() && !p.faultsEnded {
-			n.ScheduleRestart(0)
+		if s := p.cluster.Server(server); !s.IsUp && !s.GivenUp() && !p.cluster.Status().FaultsHaveEnded {
+			s.ScheduleRestart(0)
 		}
 	}
 }
 
 // demandService gives no verdict if another fault comes in between, or if the clients do not make the requests.
 func (p *player) demandService(o *outage) {
-	lastFault, starts := p.striking, p.counts.Restarts
+	before := p.cluster.Status()
 	unanswered := p.firstUnanswered(o.side)
 	if unanswered == nil && !p.minorities.hasLasted {
 		p.writeDuringRecovery(o.side)
 		unanswered = p.firstUnanswered(o.side)
 		p.minorities.hasLasted = unanswered == nil
 	}
-	isUndisturbed := p.striking == lastFault && p.counts.Restarts == starts && p.worksWithout(o.side)
+	after := p.cluster.Status()
+	isUndisturbed := after.LastFault == before.LastFault && after.Restarts == before.Restarts && p.worksWithout(o.side)
 	switch {
 	case unanswered == nil:
 		o.served = true
@@ -166,7 +160,7 @@ func (p *player) writeDuringRecovery(out faults.Side) {
 	const writes = 10
 	servers := p.askedOutside(out)
 	for i := range writes {
-		p.sleep(p.recovery() / writes)
+		p.sleep(p.recovery / writes)
 		p.send(workload.Request{IsWrite: true, Server: servers[i%len(servers)]})
 	}
 }
@@ -175,7 +169,7 @@ func (p *player) writeDuringRecovery(out faults.Side) {
 // response. It gives up only when a request that began after the recovery has failed at each server.
 func (p *player) firstUnanswered(out faults.Side) *workload.Request {
 	servers := p.askedOutside(out)
-	deadline, late := p.now().Add(p.recovery()), 0
+	deadline, late := p.now().Add(p.recovery), 0
 	r, failures := workload.Request{}, 0
 	for len(servers) > 0 {
 		if p.now() >= deadline {
@@ -200,44 +194,42 @@ func (p *player) firstUnanswered(out faults.Side) *workload.Request {
 }
 
 // askedOutside returns the servers outside a side that some client asks.
-func (w *world) askedOutside(side faults.Side) (all []sim.ProcID) {
-	clients := w.nodes[w.config.Servers:][:w.config.Plan.Clients]
-	for _, n := range w.servers() {
-		if !side.Has(n.Proc) && slices.ContainsFunc(clients, func(c *node) bool { return c.asks(n) }) {
-			all = append(all, n.Proc)
-		}
+func (p *player) askedOutside(side faults.Side) []sim.ProcID {
+	var asked faults.Side
+	for i := range p.config.Plan.Clients {
+		asked |= faults.SideOf(p.cluster.Asked(stage.ClientBase + sim.ProcID(i+1))...)
 	}
-	return all
+	return p.after(0, asked&^side)
 }
 
 func (p *player) findNoFailover(o outage) {
 	p.minorities.isOver = true
-	p.noteStandstill()
 	how := "down"
 	if o.fault == nemesis.PurposeRepartition {
 		how = "cut off"
 	}
-	v := checker.Violation{Property: checker.Liveness, Rule: ruleNoFailover, Against: o.missed.Evidence()}
+	v := checker.Violation{Property: checker.Liveness, Rule: RuleNoFailover, Against: o.missed.Evidence()}
 	v.Parts.Advice = fmt.Sprintf(". If your system has no failover by design, add %s = false to [[server]] in %s", clusterfile.KeyFailover, p.file.Name())
 	if o.side.Len() > 1 {
 		v.Parts.Advice += ". If it keeps fewer copies of a key than it has servers, set max_down under [faults] instead"
 	}
 	v.Detail = fmt.Sprintf("with only %v %s, the other servers gave no response to %s for %v. The last error was %.200q%s",
-		o.side, how, o.missed.Name(), p.recovery(), o.missed.Reason(), v.Parts.Advice)
-	p.add(v)
+		o.side, how, o.missed.Name(), p.recovery, o.missed.Reason(), v.Parts.Advice)
+	p.cluster.ReportStandstill(v)
 }
 
-// addMinorityEvidence says whether a run with faults has checked that rule, and why none can.
-func (w *world) addMinorityEvidence(c *evidence.Counts) {
-	if !slices.ContainsFunc(w.stage.Servers, w.leaders.HasSpare) {
+// addMinorityNeed says whether a run with faults has checked that rule, and why none can.
+func (d *Director) addMinorityNeed(c *evidence.Counts) {
+	if !slices.ContainsFunc(d.stage.Servers, d.leaders.HasSpare) {
 		return
 	}
 	need := evidence.Need{Name: "fault-tolerance", Text: "service while a minority is out", Optional: true}
-	need.Met = evidence.One(w.setups.outages > 0 && !w.setups.skipsOutage)
-	switch at := slices.IndexFunc(w.servers(), func(n *node) bool { return n.role.NoFailover }); {
+	need.Met = evidence.One(d.outages > 0 && !d.skipsOutage)
+	roles := d.file.Lineup(d.config.Servers)
+	switch at := slices.IndexFunc(roles, func(r *clusterfile.Role) bool { return r.NoFailover }); {
 	case at >= 0:
-		need.Help, need.Met = fmt.Sprintf("the servers %q have %s = false", w.nodes[at].role.Name, clusterfile.KeyFailover), 0
-	case nemesis.TriesMinorities(w.file):
+		need.Help, need.Met = fmt.Sprintf("the servers %q have %s = false", roles[at].Name, clusterfile.KeyFailover), 0
+	case nemesis.TriesMinorities(d.file):
 		need.Help = fmt.Sprintf("one seed in %d checks it, if all servers come back from their faults", nemesis.MinorityPeriod)
 	default:
 		need.Help = "permit kill, power or partition"

@@ -1,4 +1,4 @@
-package cluster
+package setups
 
 // The rounds of the profile races. Each begins a phase in which package holds catches goroutines of one server, the victim. It then changes
 // the state of that server, and releases them before anything can repair what they do. At last a leader shows the harm to the clients.
@@ -29,8 +29,8 @@ func (p *player) playRound(line sim.Disturbance) (isComplete bool) {
 	if !p.settle() {
 		return false
 	}
-	p.sleep(p.holdTrial.delayOf(number))
-	p.holds.BeginRound(slices.DeleteFunc(p.nemesis.HoldsOf(number), p.holdTrial.drops))
+	p.sleep(p.delayOfRound(number))
+	p.holds.BeginRound(slices.DeleteFunc(p.nemesis.HoldsOf(number), p.dropsHold))
 	r.calmDown(p.leader())
 	switch line.Key.Purpose() {
 	case nemesis.PurposeRaceTerm:
@@ -160,14 +160,14 @@ func (r round) work(victim sim.ProcID) {
 // writeMany writes until there is a sign of a snapshot. Such signs can be false, so it makes enough writes for a small threshold.
 func (r round) writeMany(isEnough func() bool) {
 	const fewest, most = 12, 40
-	before := r.setups.snapshots
-	for i := 0; i < fewest || i < most && r.setups.snapshots == before; i++ {
+	before := r.snapshots
+	for i := 0; i < fewest || i < most && r.snapshots == before; i++ {
 		if isEnough() || !r.request(r.writeOf(i), r.timeout) {
 			return
 		}
 	}
 	r.wait(r.timeout/2, isEnough)
-	if r.setups.snapshots > before {
+	if r.snapshots > before {
 		r.nemesis.ReachedSnapshot()
 	}
 }
@@ -229,7 +229,7 @@ func (r round) show(victim, away sim.ProcID) bool {
 	r.isolate(away)
 	if r.Has(nemesis.Restart) {
 		r.restart(victim, faults.PurposeCrashAt)
-		r.wait(r.recovery(), func() bool { return view{r.world}.Ready(victim) })
+		r.wait(r.recovery, func() bool { return r.cluster.Server(victim).IsReady })
 	}
 	r.endCut()
 	return r.help(victim, away) && r.readAll(r.leader())
@@ -237,9 +237,9 @@ func (r round) show(victim, away sim.ProcID) bool {
 
 // endCut heals the partition. Without the word reset, TCP then brings the servers all that they have missed.
 func (r round) endCut() {
-	for _, server := range r.after(0, r.partition.side) {
+	for _, server := range r.after(0, r.cutOff()) {
 		if r.Has(nemesis.Reset) && r.injectAt(server, nemesis.PurposeReset) {
-			r.node(server).reset(nemesis.ResetServers)
+			r.cluster.ResetPeers(server)
 		}
 	}
 	r.cut(0)
@@ -301,15 +301,16 @@ func (r round) shutDown() bool {
 	victim := r.victim()
 	r.setRate(victim, 0)
 	r.work(victim)
-	if !r.Up(victim) || !r.MayStop(victim) || !r.injectAt(victim, nemesis.PurposeTermAt) {
+	if !r.cluster.Server(victim).IsUp || !r.cluster.MayStop(victim) || !r.injectAt(victim, nemesis.PurposeTermAt) {
 		return false
 	}
-	n := r.node(victim)
-	life := n.life
-	hasExited := func() bool { return n.life != life }
+	starts := r.cluster.Server(victim).Starts
+	hasExited := func() bool {
+		s := r.cluster.Server(victim)
+		return !s.IsUp || s.Starts != starts
+	}
 	r.beginPhase(victim, nemesis.Stopping)
-	n.terminate(time.Millisecond)
-	n.setAlarm()
+	grace := r.cluster.Terminate(victim, time.Millisecond)
 	r.wait(time.Duration(r.Times)*r.moment(), hasExited)
 	if r.holds.HasCaught() { // the rest of the server works on
 		r.offer(r.writeOf(1))
@@ -317,7 +318,7 @@ func (r round) shutDown() bool {
 	}
 	r.holds.EndPhase()
 	r.goOn()
-	r.wait(grace(r.file), hasExited)
-	r.wait(r.recovery(), func() bool { return view{r.world}.Ready(victim) })
+	r.wait(grace, hasExited)
+	r.wait(r.recovery, func() bool { return r.cluster.Server(victim).IsReady })
 	return victim != r.leader() || r.help(r.follower(), 0)
 }

@@ -1,0 +1,69 @@
+package setups
+
+// The setup take-holders.
+
+import (
+	"raftsim/faults"
+	"raftsim/internal/run/disk"
+	"raftsim/internal/run/kind"
+	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/workload"
+	"raftsim/sim"
+)
+
+// FollowValues begins to look for the moment of the setup take-holders, if the run has its line.
+func (d *Director) FollowValues() {
+	if d.support != nil || !d.nemesis.FollowsValues() {
+		return
+	}
+	diskOf := func(server sim.ProcID) *disk.Disk { return d.cluster.Server(server).Disk }
+	d.support = d.workload.FollowValues(workload.SupportConfig{Voters: d.firstVoters, IsDue: d.nemesis.AwaitsHolders, Lacks: d.aimAtHolders, Disk: diskOf})
+	for _, server := range d.stage.Servers {
+		diskOf(server).WatchDurable(func(changed []byte) { d.support.Stores(server, changed) })
+	}
+}
+
+// firstVoters returns those of the Raft cluster that has elected first.
+func (d *Director) firstVoters() faults.Side {
+	groups := d.leaders.Groups()
+	if len(groups) == 0 {
+		return 0
+	}
+	return d.leaders.VotersWith(groups[0].Leader)
+}
+
+// LookForLoss is called after the durable files of a machine may have changed.
+func (d *Director) LookForLoss(id sim.ProcID) {
+	if d.support != nil && d.nemesis.FollowsValues() && id < stage.ClientBase {
+		d.support.MayHaveLost(id)
+	}
+}
+
+func (d *Director) aimAtHolders(u workload.Unsupported) {
+	if lines := d.nemesis.LacksSupport(); lines != nil {
+		d.journal.Note(0, kind.SetupStep, u.Text, "mark", 1)
+		d.unsupported, d.before = u, d.cluster.WorkSoFar()
+		d.cluster.Queue(lines)
+	}
+}
+
+// takeHolders reports whether a leader without the value has responded to a read. It ends the other faults, which could keep the
+// others from an election.
+func (p *player) takeHolders() bool {
+	u := p.unsupported
+	p.group = 0
+	p.say(0, "the other faults end")
+	p.cluster.StopFaults()
+	p.restoreCalm()
+	p.cut(u.Holders)
+	isElected := p.elected(u.Holders)
+	for _, server := range p.after(0, p.voters()&^u.Holders) { // it may have the value in its memory
+		if p.cluster.Server(server).Disk.HasUnsyncedBytes() || !nemesis.Permits(p.file, faults.PurposeCrashAt) {
+			p.restart(server, faults.PurposePowerAt)
+		} else {
+			p.restart(server, faults.PurposeCrashAt)
+		}
+	}
+	return p.wait(p.recovery, isElected) && p.ask(workload.Request{Key: u.Key, Server: p.leader()})
+}
