@@ -243,6 +243,11 @@ var table = []room{
 		"internal/servers/clusterfile", "internal/servers/nemesis", "internal/servers/workload", "internal/servers/leaders", "internal/servers/holds",
 		"internal/servers/majority", "internal/servers/journal", "internal/engine/linux/sockets",
 	}},
+	{name: "internal/servers/losses", floor: 6, below: 5, imports: []string{"internal/crash/...", "internal/engine/linux/files", "internal/engine/native", "internal/servers/workload"}},
+	{name: "internal/servers/exits", floor: 6, below: 5, imports: []string{
+		"internal/crash/...", "internal/engine/linux/...", "internal/engine/native",
+		"internal/servers/clusterfile", "internal/servers/journal", "internal/servers/losses", "internal/servers/output",
+	}},
 	{name: "internal/servers/defects", floor: 6, imports: []string{"checker", "internal/check/names", "internal/engine/build", "internal/engine/program"}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{"internal/servers/...", "internal/crash/...", "internal/bundle", "internal/store/plaindata"}},
 	{name: "internal/gotest", floor: 6, below: 6, imports: []string{"internal/crash/...", "internal/bundle"}},

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/servers/exits"
 	"raftsim/scenarios"
 )
 
@@ -57,10 +58,10 @@ var besides = []struct {
 	{
 		exemption: "exit-allowed", excused: "later:log=ERROR_wants_a_restart later:log=goodbye later:exit", replace: []string{"#server", "may_exit = ['wants a restart']"},
 		bugs: map[string]string{
-			"later:log=wants_a_restart later:log=FATAL_a_gap later:exit":                                                 ended + "exit code 1: a gap",
-			"later:log=wants_a_restart later:wait=10ms later:log=a_gap later:exit":                                       ended + "exit code 1: a gap",
-			"later:log=ERROR_wants_a_restart " + strings.Repeat("later:log=INFO_closing ", linesOfAnExit) + "later:exit": ended + "exit code 1: wants a restart",
-			"later:log=wants_a_restart later:panic=wants_a_restart":                                                      ended + "panic: wants a restart",
+			"later:log=wants_a_restart later:log=FATAL_a_gap later:exit":                                                       ended + "exit code 1: a gap",
+			"later:log=wants_a_restart later:wait=10ms later:log=a_gap later:exit":                                             ended + "exit code 1: a gap",
+			"later:log=ERROR_wants_a_restart " + strings.Repeat("later:log=INFO_closing ", exits.LinesOfAnExit) + "later:exit": ended + "exit code 1: wants a restart",
+			"later:log=wants_a_restart later:panic=wants_a_restart":                                                            ended + "panic: wants a restart",
 		},
 	},
 	{

@@ -1,27 +1,21 @@
 package cluster
 
-// This file has the child processes of a binary: the faults that hit one alone, and the check of their crashes. A child that
-// exits with a code is its parent's business.
+// This file has the child processes of a binary: the faults that hit one alone, and their stacks.
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/report/sentences"
-	"raftsim/internal/run/kind"
-	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/sim"
 )
 
 // These are kinds of events. Each has the value process.
 const (
-	kindChildEnded  = "child-ended"
 	kindChildKilled = "child-killed"
 	kindChildPaused = "child-paused"
 )
@@ -30,7 +24,6 @@ const (
 type children struct {
 	waiting     []sim.Disturbance // faults that have found no child; N counts down with the turns of the next ones
 	sparedUntil sim.Time          // no fault ends the server until then; see killsCaller
-	lost        lostChild
 }
 
 // strikeChild injects kill-child or pause-child.
@@ -54,7 +47,7 @@ func (n *node) lookAtChildren() {
 	if n.isClient() || !n.life.process.HasForked() {
 		return
 	}
-	n.followPorts()
+	n.life.watch.FollowPorts()
 	if !n.hasChildFaults && w.nemesis.Active() {
 		n.hasChildFaults = true
 		w.queue(w.nemesis.Forked(n.Proc))
@@ -77,8 +70,8 @@ func (n *node) hitChild(child *native.Process, d sim.Disturbance) {
 		length := max(min(time.Duration(d.Value.For), w.nemesis.Window()-time.Duration(w.stage.Kernel.Now())), time.Millisecond)
 		w.counts.pausedChildren++
 		w.note(n.Proc, kindChildPaused, fmt.Sprintf("has a child that is paused for %s: %s", sentences.Roughly(length), name), "process", child.Name(), "mark", 1)
-		n.world.majority.HoldUp(n.Proc, length)
-		n.life.trouble.skip(n, length)
+		w.majority.HoldUp(n.Proc, length)
+		n.life.watch.Skip(length)
 		n.interruptCalls(child)
 		child.PauseAlone(length)
 	} else if w.MayStop(n.Proc) { // the server may end without it
@@ -98,7 +91,7 @@ func nameOfChild(child *native.Process) string {
 // noteKill comes before the kill of a child. where is "", or begins with a space.
 func (n *node) noteKill(child *native.Process, where string) {
 	n.world.note(n.Proc, kindChildKilled, "has a child that is killed"+where+": "+nameOfChild(child), "process", child.Name(), "mark", 1)
-	n.loseChild(child)
+	n.life.watch.LoseChild(child)
 	n.world.majority.Unsettle(0)
 }
 
@@ -121,49 +114,6 @@ func (n *node) killsCaller(child *native.Process, call, path string) bool {
 // isSpared reports whether a server must go on with what a killed child has left.
 func (n *node) isSpared() bool {
 	return n.up() && !n.world.faultsEnded && n.world.stage.Kernel.Now() < n.life.children.sparedUntil
-}
-
-// childEnds implements native.Config.ChildEnds.
-func (n *node) childEnds(child *native.Process) {
-	w := n.world
-	if !n.up() || n.Death != stage.Alive {
-		return
-	}
-	defer n.life.output.ForgetChild(child)
-	defer n.followChildEnd(child)
-	if !child.HasCrashed() {
-		if e := w.stage.Events; e != nil {
-			e.Add(n.Proc, kindChildEnded, fmt.Sprintf("has a child that ends with %s: %s", howOf(child.Exit()), child.Name()), "process", child.Name(), "mark", -1)
-		}
-		return
-	}
-	n.life.trouble.note(n)
-	n.life.output.EndLine()
-	e := n.ending(child, child.Exit())
-	n.life.output.ForgetCrash()
-	reason, _, _ := strings.Cut(e.reason, "\n")
-	if exemption, excused := n.exemption(e); excused {
-		w.stage.Exempt(exemption)
-		w.doubt = cmp.Or(w.doubt, n.doubtOfCrash(e))
-		n.loseChild(child)
-		text := fmt.Sprintf("has a child that crashes, which is excused (%s): %s: %s", exemption, child.Name(), reason)
-		w.note(n.Proc, kindChildEnded, text, "process", child.Name(), "mark", 1)
-		return
-	}
-	e.note += n.adviceOnAbort(e)
-	e.mark, e.text = "in a child of "+child.Program()+", "+e.mark, "in the child process "+child.Name()+", "+e.text
-	e.bareMark = ""
-	text := fmt.Sprintf("has a child that crashes: %s: %s", child.Name(), reason)
-	w.note(n.Proc, kind.Panicked, text, "reason", e.reason, "stack", e.stack, "process", child.Name(), "mark", 1, fieldCrashed, 1)
-	n.findCrash(e)
-}
-
-// adviceOnDaemon returns a line for a server that has ended without an error while its children ran, or "".
-func (n *node) adviceOnDaemon(exit native.Exit) string {
-	if exit != (native.Exit{}) || !n.life.process.LeftChildren() {
-		return ""
-	}
-	return "its children have ended with it, as in a container: keep the server in the foreground, and let a start script end with exec\n"
 }
 
 // stacks returns those of the first process in which a thread waits for a lock, or else those of the first process.

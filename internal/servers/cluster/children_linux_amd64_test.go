@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/exits"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 )
@@ -83,7 +84,7 @@ func TestFaultsHitOneChild(t *testing.T) {
 
 	r = play(t, careless, writes, "pause-child n1 #0 = at 40ms for 300ms child 1")
 	r.ends(t, "", "")
-	if paused := r.first(t, "n1", kindChildEnded, "server[102]").At - r.first(t, "n1", kindChildPaused, "server[102]").At; time.Duration(paused) < 300*time.Millisecond {
+	if paused := r.first(t, "n1", exits.KindChildEnded, "server[102]").At - r.first(t, "n1", kindChildPaused, "server[102]").At; time.Duration(paused) < 300*time.Millisecond {
 		t.Errorf("the child ends %v after the start of its pause", time.Duration(paused))
 	}
 }

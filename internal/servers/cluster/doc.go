@@ -13,26 +13,11 @@
 //  3. When the fault window closes, all servers run again, and each client must get its answers. The run ends
 //     a timeout after the last one.
 //
-// A server that ends by itself breaks a rule, unless an exemption says why it may (see exit.go). A
+// A server that ends by itself breaks a rule, unless an exemption says why it may (see package exits). A
 // program that needs something that the simulator lacks is an error of the run, and never a violation.
 //
 // Package nemesis chooses the faults. This package tells it what the servers do (nemesis.go), and injects the faults
 // that it returns (faults.go).
-//
-// # Exits
-//
-// The manual lists the exits that break no rule. These are the finer conditions.
-//
-//   - The cause of an exit is the last fatal line of the log, or else the last error, or else the last line. If the server has
-//     just read a file that a power loss has broken, the name has FILE in place of that file's name, because one bug can break a
-//     different file in each run.
-//   - After a disk error, a text of may_exit must be in the message of the panic or in the name of the finding. In a binary, it
-//     can also be in the lines that the aborting thread has logged since the error. A thread that uses a socket has probably resumed
-//     its work, so its earlier lines do not count (aborts.go).
-//   - Before and after the faults, a server may fail to join at most maxRetries times (joining.go).
-//   - If the handler of a fatal signal aborts, exits or sends the signal again, the stack at the fault still names the crash. If
-//     it has left by longjmp, the fault is over, and a later end has its own name.
-//   - The log is searched for the report of a panic only after Go's runtime has told of a recovered one (recovered.go).
 //
 // # Bulk writes
 //

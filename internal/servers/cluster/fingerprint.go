@@ -27,14 +27,6 @@ func (n *node) noteWaits(stacks string) {
 	t.stacks[n.Proc], t.stacksAt[n.Proc] = stacks, n.lastTurn
 }
 
-// calls returns the calls that have led to the end of a program. Those at a limit of real time differ from run to run.
-func (e *ending) calls() string {
-	if e.rule == "program-busy" || e.rule == "program-too-large" {
-		return ""
-	}
-	return dump.Calls(e.stack)
-}
-
 // addFingerprints completes the fingerprints of the violations of a run, and says what it has logged.
 func (w *world) addFingerprints(o *contract.Outcome) {
 	w.logged.AddTo(o)

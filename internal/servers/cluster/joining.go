@@ -1,7 +1,7 @@
 package cluster
 
 // A cluster forms when its servers start in their order. A server is joining until it has been ready, and a client has had
-// an answer. Until then it gets the arguments of ${first TEXT}, and it may fail and try again.
+// an answer. Until then it gets the arguments of ${first TEXT}, and it may fail and try again (see package exits).
 
 import (
 	"fmt"
@@ -69,50 +69,6 @@ func (n *node) waitsFor(other *node) bool {
 }
 
 func (n *node) joining() bool { return !n.wasReady || !n.world.workload.Serves() }
-
-// maxRetries is how often a server may fail to join while no faults strike.
-const maxRetries = 10
-
-// joinTimeouts is how many timeouts a join may take to fail.
-const joinTimeouts = 3
-
-// mayRetry reports whether an exit without a panic can be a failed join. If the file does not say that a server joins others,
-// an exit after a kill, a power loss or an error of its disk is more likely a failed recovery.
-func (n *node) mayRetry() bool {
-	w, s := n.world, n.Disk.Stats()
-	if !n.role.Restart || n.calmRetries == maxRetries {
-		return false
-	}
-	if n.rejoins {
-		return true
-	}
-	if n.followsLeader() {
-		isNew := !n.installed.Joined && w.stage.Kernel.Now() < n.life.began.Add(joinTimeouts*w.file.Timeout)
-		return n.joining() || isNew && !w.workload.HasAnswered(n.Proc)
-	}
-	struck := n.lives > n.retries+1 || s.NoSpace > 0 || s.ReadErrors > 0 || n.files.SyncErrors() > 0
-	return n.joining() && (n.role.After != nil || len(w.servers()) > 1 && !struck)
-}
-
-// adviceOnJoin returns a note for a deliberate exit of a server that looked ready, but may not have joined. Otherwise it returns "".
-func (n *node) adviceOnJoin(e ending) string {
-	w := n.world
-	isLeftOut := w.workload.Serves() && !w.workload.HasAnswered(n.Proc)
-	mayHaveChosen := e.panic == nil && !e.bySignal
-	if !isLeftOut || !mayHaveChosen || n.role.ReadyLog != "" {
-		return ""
-	}
-	return "this server had not yet completed an operation of a client; if it was still joining, let ready.log wait for the line that says that it has joined\n"
-}
-
-// retry notes a failed join.
-func (n *node) retry() {
-	n.wasReady = n.wasReady && n.rejoins // a new member must not get the arguments for the start of the cluster
-	n.retries++
-	if w := n.world; !w.faultsBegun || w.faultsEnded {
-		n.calmRetries++
-	}
-}
 
 // asks reports whether a client sends its operations to a server.
 func (n *node) asks(server *node) bool { return n.role.Ask == nil || n.role.Ask == server.role }

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/exits"
 )
 
 // joinerBinaries has the server and the client of joinerFile, after the first test that needs them.
@@ -54,7 +55,7 @@ func TestServersWaitForTheLeader(t *testing.T) {
 func TestAFailedJoinIsARetry(t *testing.T) {
 	r := play(t, joiners(t, ""))
 	r.ends(t, "", "")
-	if len(r.events("n2", kindExcused, "tries again")) < 2 || !slices.Contains(r.exemptions(), "exit-allowed") {
+	if len(r.events("n2", exits.KindExcused, "tries again")) < 2 || !slices.Contains(r.exemptions(), "exit-allowed") {
 		t.Errorf("n2 has not tried again; exemptions %v", r.exemptions())
 	}
 	for bug, want := range map[string]string{"panics": "a bug", "never-joins": "wrong token", "exits-later": "too late"} {
@@ -69,7 +70,7 @@ func TestAFailedJoinIsARetry(t *testing.T) {
 	}
 	play(t, joiners(t, "-mistake=exits-later", "#server", "after_leader = true")).ends(t, "CRASH/program-ended", "too late")
 	r = play(t, joiners(t, "-mistake=answers-and-exits", "#server", "after_leader = true"))
-	if len(r.events("n2", kindExcused, "")) > 0 || len(r.events("n2", kind.Panicked, "the log is damaged")) == 0 {
+	if len(r.events("n2", exits.KindExcused, "")) > 0 || len(r.events("n2", kind.Panicked, "the log is damaged")) == 0 {
 		t.Errorf("the exit of a server that has answered is excused; violations: %v", r.Violations)
 	}
 

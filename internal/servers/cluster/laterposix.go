@@ -9,7 +9,7 @@ import "raftsim/internal/engine/linux/files"
 // changeToPOSIX is called after each turn. A server has started if it is ready, has run for a timeout, and the cluster serves.
 func (n *node) changeToPOSIX() {
 	w := n.world
-	if w.laterPOSIX && n.files.Model() == files.Ext4 && n.life.ready && w.workload.Serves() && n.life.trouble.now(n) >= n.life.settles {
+	if w.laterPOSIX && n.files.Model() == files.Ext4 && n.life.ready && w.workload.Serves() && (n.runsSteps() || n.life.watch.HasSettled()) {
 		n.files.SetModel(files.POSIX)
 	}
 }

@@ -14,7 +14,7 @@ func (w *world) newLeaders() *leaders.Tracker {
 // MayHaveLostVotes implements leaders.Cluster. The logs do not say in which terms a server had voted, so it holds for the rest of the run.
 func (v view) MayHaveLostVotes(id sim.ProcID) bool {
 	n := v.node(id)
-	return n.wasReplaced || n.damagedReads() > 0
+	return n.wasReplaced || n.exits.DamagedReads() > 0
 }
 
 // Won implements leaders.Cluster.

@@ -18,6 +18,7 @@ func (n *node) readOutput(l *life) {
 		c.History = w.logged
 	}
 	l.output = output.New(c)
+	l.watch = n.exits.Watch(l.output)
 }
 
 // owner implements output.Owner.
@@ -28,13 +29,9 @@ type owner struct {
 
 func (o owner) Process() *native.Process { return o.life.process }
 
-func (o owner) Awake() int64 { return o.life.trouble.now(o.node) }
+func (o owner) Awake() int64 { return o.life.watch.Awake() }
 
-func (o owner) Logs(line []byte) {
-	if o.isStarting(o.life) {
-		o.startLog.add(line)
-	}
-}
+func (o owner) Logs(line []byte) { o.life.watch.Logs(line) }
 
 func (o owner) Writes(line output.Line) {
 	l, cue := o.life, line.Text

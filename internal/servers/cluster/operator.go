@@ -45,7 +45,8 @@ func (w *world) obey() {
 			n.kill(stage.Removed, 0)
 		case workload.Rejoin:
 			note("is replaced by %s: it gets an empty disk")
-			n.rejoins, n.calmRetries = true, 0
+			n.rejoins = true
+			n.exits.Rejoin()
 			w.wipedInDoubt = w.wipedInDoubt || !w.change.waited && !w.readsMembers()
 			w.change = memberChange{removalWaited: w.change.waited}
 			n.replace(n.expandAll(w.file.Operator.NewMemberArgs))
@@ -142,7 +143,8 @@ func (n *node) replace(args []string) {
 	n.files.SetModel(w.model)
 	w.prepareDisks(n)
 	n.putMade()
-	n.retired, n.furtherArgs, n.Panics, n.oldDamage = false, args, 0, n.damagedReads()
+	n.retired, n.furtherArgs, n.Panics = false, args, 0
+	n.exits.ReplaceDisk()
 	w.counts.replaced++
 	n.ScheduleRestart(0)
 }

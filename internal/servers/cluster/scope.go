@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/exits"
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/setups"
 	"raftsim/internal/servers/workload"
@@ -31,16 +32,16 @@ func (s *System) Tested(identity string) *evidence.Tested {
 	addSearch(f, t)
 	t.AddPromise(evidence.Rules{"LIVE/", "SMS/servers-disagree"}, "faults.recovery", -int64(f.Recovery))
 	t.AddPromise(evidence.Rules{"BOUND/"}, "faults.work", -int64(f.Work))
-	t.AddPromise(evidence.Rules{"CRASH/" + ruleRace}, clusterfile.FlagRace, levelOf(f.Choices[clusterfile.FlagRace] == "true"))
+	t.AddPromise(evidence.Rules{"CRASH/" + exits.RuleRace}, clusterfile.FlagRace, levelOf(f.Choices[clusterfile.FlagRace] == "true"))
 	if f.Progress > 0 { // any limit is more than none
 		t.AddPromise(evidence.Rules{"LIVE/quorum-without-answer"}, "faults.progress", math.MaxInt64-int64(f.Progress))
 	}
 	if f.MaxDown > 0 { // any limit is less than none
 		t.AddPromise(evidence.AllRules(), "faults.max_down", f.MaxDown-clusterfile.MostDown-1)
 	}
-	t.NoteLoose(evidence.Rules{"CRASH/" + ruleRace}, clusterfile.FlagRace, f.Choices[clusterfile.FlagRace] != "true")
+	t.NoteLoose(evidence.Rules{"CRASH/" + exits.RuleRace}, clusterfile.FlagRace, f.Choices[clusterfile.FlagRace] != "true")
 	t.NoteLoose(evidence.Rules{"LIN/dropped-took-effect"}, "no_effect", true)
-	t.NoteLoose(evidence.Rules{"CRASH/program-ended"}, "gives_up", strings.Contains(identity, givesUpMark))
+	t.NoteLoose(evidence.Rules{"CRASH/program-ended"}, "gives_up", strings.Contains(identity, exits.GivesUpMark))
 	t.NoteLoose(evidence.AllRules(), "disk.model", f.Disk != files.POSIX && !f.LaterPOSIX)
 	for _, r := range f.Roles {
 		addRole(r, t)

@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/exits"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
@@ -52,12 +53,9 @@ func advice(r *record.Record, file string) []string {
 	return nonEmpty(all...)
 }
 
-// fieldCrashed is 1 in the event of an ending by a signal of C code.
-const fieldCrashed = "crashed"
-
 func isCrashOfC(r *record.Record) bool {
 	events := r.Findings[0].Contradicts
-	return r.Findings[0].Rule == "program-ended" && len(events) > 0 && r.Event(events[0]).Int(fieldCrashed) != 0
+	return r.Findings[0].Rule == "program-ended" && len(events) > 0 && r.Event(events[0]).Int(exits.FieldCrashed) != 0
 }
 
 // mayLackFiles is also true for a crash before the first response, because programs abort when a file is missing.

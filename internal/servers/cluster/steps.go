@@ -19,6 +19,7 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/exits"
 	"raftsim/internal/servers/output"
 	"raftsim/internal/servers/requests"
 	"raftsim/sim"
@@ -231,7 +232,7 @@ func (w *world) stepExited(exit native.Exit) {
 func failureOfCommand(exit native.Exit, output string) string {
 	const lastLetters = 200
 	signal, output := logs.ReportedSignal(output)
-	how, letters := cmp.Or(signal, howOf(exit)), []rune(output)
+	how, letters := cmp.Or(signal, exits.How(exit)), []rune(output)
 	return fmt.Sprintf("%s after: %s", how, string(letters[max(0, len(letters)-lastLetters):]))
 }
 

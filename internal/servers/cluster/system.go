@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/exits"
 	"raftsim/internal/servers/leaders"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/setups"
@@ -238,7 +239,7 @@ func ownRules() []checker.Rule {
 	return []checker.Rule{
 		{Property: checker.Crash, Name: "program-ended", Doc: "A server does not end by itself; it ended, and no kill or power loss ended it."},
 		{Property: checker.Crash, Name: "program-panicked", Doc: "A server does not panic; its log has a panic that it recovered, as net/http does."},
-		{Property: checker.Crash, Name: ruleRace, Doc: "With --race, no two goroutines of a server use a variable without an order, unless both only read; two did."},
+		{Property: checker.Crash, Name: exits.RuleRace, Doc: "With --race, no two goroutines of a server use a variable without an order, unless both only read; two did."},
 		{Property: checker.Crash, Name: "client-ended", Doc: "A client program does not end; it ended or panicked."},
 		{Property: checker.Crash, Name: "program-busy", Doc: "A program waits from time to time; it calculated without a pause."},
 		{Property: checker.Crash, Name: "program-too-large", Doc: "A program keeps to the limit of memory; it asked for more."},

@@ -32,6 +32,9 @@ const (
 	javaFrame   = "\n\tat db.Log.run(Log.java:3)\n"
 	unlisted    = "INFO hoppla\njava.util.ConcurrentModificationException" + javaFrame
 	nullPointer = "INFO hoppla\njava.lang.NullPointerException" + javaFrame
+	pythonInner = "Traceback (most recent call last):\n  File \"/app/db.py\", line 2, in load\n    x()\n" +
+		"  File \"/usr/lib/python3.11/os.py\", line 2, in x\nValueError: 0 bytes\n"
+	pythonOuter = "Traceback (most recent call last):\n  File \"/app/db.py\", line 9, in <module>\nOSError: bad\n"
 )
 
 func TestUnclearFailuresNeedADeclaration(t *testing.T) {

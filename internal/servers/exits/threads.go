@@ -1,4 +1,4 @@
-package cluster
+package exits
 
 // This file finds the threads of a binary that die in a handler of the program, whatever its words are. A thread that
 // catches an exception, logs it and returns makes the same calls. So the user must declare that. A thread that ends without a trace is not checked.
@@ -14,13 +14,13 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/native"
-	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/output"
+	"raftsim/sim"
 )
 
-// threads is the native.ThreadWatcher of a life. Its times are those of diskTrouble.now.
+// threads is the native.ThreadWatcher of a process. Its times are those of Watch.Awake.
 type threads struct {
-	node   *node
+	watch  *Watch
 	living map[int64]*thread
 	ended  []*thread // the oldest first
 	bursts []*burst  // that are not yet checked, the oldest first
@@ -58,22 +58,22 @@ type burst struct {
 // burstGap is the longest pause within a burst.
 const burstGap = int64(50 * time.Millisecond)
 
-func (n *node) watchThreads(l *life, c *native.Config) {
-	l.threads = &threads{node: n, living: map[int64]*thread{}, pause: burstGap}
-	c.Threads, l.reactions = l.threads, l.threads
+func (w *Watch) watchThreads(c *native.Config) {
+	w.threads = &threads{watch: w, living: map[int64]*thread{}, pause: burstGap}
+	c.Threads, w.reactions = w.threads, w.threads
 	c.Output = func(b []byte) {
-		l.threads.written("", b)
-		l.output.Written(b)
+		w.threads.written("", b)
+		w.output.Written(b)
 	}
 	c.FileWritten = func(name string, b []byte) {
-		l.threads.written(name, b)
-		l.output.FileWritten(name, b)
+		w.threads.written(name, b)
+		w.output.FileWritten(name, b)
 	}
 }
 
-func (ts *threads) now() int64 { return ts.node.life.trouble.now(ts.node) }
+func (ts *threads) now() int64 { return ts.watch.Awake() }
 
-func (ts *threads) current() *thread { return ts.withID(ts.node.life.process.Caller()) }
+func (ts *threads) current() *thread { return ts.withID(ts.watch.process().Caller()) }
 
 func (ts *threads) withID(id int64) *thread {
 	if ts.living[id] == nil {
@@ -85,8 +85,8 @@ func (ts *threads) withID(id int64) *thread {
 func (ts *threads) UsesSocket() {
 	t := ts.current()
 	t.socketCalls++
-	ts.node.takeRecovered()
-	if ts.node.life.recovery.isNew { // a handler may respond before it logs its panic
+	ts.watch.takeRecovered()
+	if ts.watch.recovery.isNew { // a handler may respond before it logs its panic
 		return
 	}
 	t.sinceError, t.errorUntil, t.reactsUntil = nil, 0, 0 // it has gone on after the error
@@ -96,11 +96,11 @@ func (ts *threads) Ends() {
 	t := ts.current()
 	t.hasEnded, t.end = true, ts.now()
 	ts.ended = append(ts.ended, t)
-	delete(ts.living, ts.node.life.process.Caller())
+	delete(ts.living, ts.watch.process().Caller())
 }
 
 func (ts *threads) written(file string, text []byte) {
-	if !ts.node.up() || len(text) == 0 {
+	if !ts.watch.isUp() || len(text) == 0 {
 		return
 	}
 	ts.noteWrite(file, text)
@@ -130,7 +130,7 @@ func (b *burst) goesOnWith(text []byte, now int64) bool {
 
 // check checks the bursts that are a timeout old, or all if the process is over. end is that of judgeRecovered.
 func (ts *threads) check(end *ending, isOver bool) {
-	timeout, now := int64(ts.node.world.file.Timeout), ts.now()
+	timeout, now := int64(ts.watch.config.Timeout), ts.now()
 	for len(ts.bursts) > 0 && (isOver || now-ts.bursts[0].last > timeout) {
 		ts.checkBurst(ts.bursts[0], end)
 		if end != nil {
@@ -149,7 +149,7 @@ func (ts *threads) check(end *ending, isOver bool) {
 }
 
 func (ts *threads) checkBurst(b *burst, end *ending) {
-	n, writer, timeout := ts.node, b.writer, int64(ts.node.world.file.Timeout)
+	w, writer, timeout := ts.watch, b.writer, int64(ts.watch.config.Timeout)
 	writerEnds := writer.hasEnded && writer.end-b.last <= timeout
 	isForOther := slices.ContainsFunc(ts.ended, func(t *thread) bool { return b.mayBeFor(t, timeout) })
 	if !writerEnds && !isForOther {
@@ -159,31 +159,30 @@ func (ts *threads) checkBurst(b *burst, end *ending) {
 	for _, r := range b.caught() {
 		switch {
 		case end != nil && strings.HasSuffix(end.mark, r.Trace.Mark): // the exit has its own check
-		case isLastWork && r.Trace.OfRuntime() && !n.role.MayRecover.Covers(r.Text()):
+		case isLastWork && r.Trace.OfRuntime() && !w.config.Role.MayRecover.Covers(r.Text()):
 			r.Trace.Ends, r.Trace.File = logs.EndsThread, b.file
-			n.checkTrace(*r.Trace)
+			w.checkTrace(*r.Trace)
 		default:
-			n.doubtReport(r)
+			w.doubtReport(r)
 		}
 	}
 }
 
-// mayWriteTrace reports whether a binary that has given up gets another turn. A fault may excuse its end, but not the
-// trace that follows the line of gives_up.
-func (n *node) mayWriteTrace() bool {
-	l := n.life
-	if l.threads == nil {
+// MayWriteTrace reports whether a binary that has given up gets another turn. A fault may excuse its end, but not the
+// trace that follows the line of gives_up. The next turn is due at a time.
+func (w *Watch) MayWriteTrace(due sim.Time) bool {
+	if w.threads == nil {
 		return false
 	}
-	if l.threads.traceUntil == 0 {
-		if _, excused := n.exemption(gaveUpWith(l.output.GaveUp())); !excused {
+	if w.threads.traceUntil == 0 {
+		if _, excused := w.exemption(gaveUpWith(w.output.GaveUp())); !excused {
 			return false
 		}
-		l.threads.traceUntil = l.trouble.now(n) + burstGap
-		l.trouble.extend(burstGap)
+		w.threads.traceUntil = w.Awake() + burstGap
+		w.trouble.extend(burstGap)
 	}
-	left := l.threads.traceUntil - l.trouble.now(n)
-	return int64(n.nextTurn()-n.world.stage.Kernel.Now()) < left
+	left := w.threads.traceUntil - w.Awake()
+	return int64(due-w.run.Kernel.Now()) < left
 }
 
 func (b *burst) caught() []logs.Report {
@@ -204,15 +203,15 @@ type undeclared struct {
 }
 
 // doubtReport makes the run inconclusive, unless may_recover declares the report.
-func (n *node) doubtReport(r logs.Report) {
+func (w *Watch) doubtReport(r logs.Report) {
 	const mostParts = 20
-	if n.role.MayRecover.Covers(r.Text()) {
-		n.world.stage.Exempt(checker.ExemptExitAllowed)
+	if w.config.Role.MayRecover.Covers(r.Text()) {
+		w.run.Exempt(checker.ExemptExitAllowed)
 		return
 	}
-	u, part := &n.world.undeclared, strconv.Quote(r.Declaration())
+	u, part := &w.config.Doubts.undeclared, strconv.Quote(r.Declaration())
 	if u.first == "" {
-		u.first = fmt.Sprintf("a thread of %s ended near %.300q", stage.NameOf(n.Proc), strings.TrimSpace(r.Text()))
+		u.first = fmt.Sprintf("a thread of %s ended near %.300q", w.name(), strings.TrimSpace(r.Text()))
 	}
 	if len(u.parts) < mostParts && !slices.Contains(u.parts, part) {
 		u.parts = append(u.parts, part)

@@ -1,4 +1,4 @@
-package cluster
+package exits
 
 import (
 	"strconv"
@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 )
 
@@ -85,13 +86,17 @@ func TestJSONWithoutAnUncaughtException(t *testing.T) {
 	}
 }
 
+func afterDiskError(mayExit clusterfile.Permission) *Watch {
+	c := &Config{Machine: &stage.Machine{Proc: 1}, Role: &clusterfile.Role{MayExit: mayExit}}
+	return &Watch{config: c, trouble: diskTrouble{errorUntil: 1}}
+}
+
 func TestAGuessedReasonExcusesNoAbort(t *testing.T) {
 	const output = `{"level":"error","msg":"sync: Input/output error"}` + "\n" + `{"level":"fatal","msg":"Fatal assertion"}` + "\n"
 	e := foreignCrash(native.Exit{}, logs.SignalCrash(6, output, func(int) time.Duration { return 0 }, time.Second))
 	for declared, want := range map[string]bool{"no peer": true, "Fatal assertion": false} {
-		n := &node{role: &clusterfile.Role{MayExit: clusterfile.Permission{Parts: []string{declared}}}}
-		n.life = &life{trouble: diskTrouble{errorUntil: 1}}
-		if doubt := n.doubtOfCrash(e); (doubt != "") != want {
+		w := afterDiskError(clusterfile.Permission{Parts: []string{declared}})
+		if doubt := w.doubtOfCrash(e); (doubt != "") != want {
 			t.Errorf("with may_exit %q: %q", declared, doubt)
 		}
 	}
@@ -102,8 +107,8 @@ func TestAnAbortWithAnUnknownCallerNeedsADeclaration(t *testing.T) {
 		crash := logs.SignalCrash(6, "FATAL Input/output error\n", func(int) time.Duration { return 0 }, time.Second)
 		e := foreignCrash(native.Exit{}, crash)
 		e.addAbort(native.Abort{{Function: function}, {Function: "C.db+0x20"}})
-		n := &node{role: &clusterfile.Role{}, life: &life{trouble: diskTrouble{errorUntil: 1}}}
-		if doubt := n.doubtOfCrash(e); (doubt != "") != want {
+		w := afterDiskError(clusterfile.Permission{})
+		if doubt := w.doubtOfCrash(e); (doubt != "") != want {
 			t.Errorf("in %s: %q", function, doubt)
 		}
 	}

@@ -1,4 +1,4 @@
-package cluster
+package exits
 
 import (
 	"bytes"
@@ -17,17 +17,17 @@ import (
 type suspectText struct {
 	file string // "" for the standard output and error
 	text []byte
-	due  int64 // on the clock of diskTrouble.now
+	due  int64 // on the clock of Watch.Awake
 	grew bool  // in this turn
 }
 
 // checkUncaught is judgeRecovered for code that is not Go. An exception that ends only a thread counts like a recovered panic.
-func (n *node) checkUncaught(end *ending) {
-	l, isOver := n.life, end != nil || n.Death != stage.Alive || n.world.stopped
-	l.output.Fresh(isOver, !n.isBinary(), n.collectSuspect) // the check for panics of Go takes the text afterwards
-	waiting := l.recovery.suspects[:0]
-	for _, s := range l.recovery.suspects {
-		if !isOver && len(s.text) < output.Kept && (s.grew || l.trouble.now(n) < s.due) {
+func (w *Watch) checkUncaught(end *ending) {
+	isOver := end != nil || w.config.Machine.Death != stage.Alive || w.state().RunIsOver
+	w.output.Fresh(isOver, !w.state().Binary, w.collectSuspect) // the check for panics of Go takes the text afterwards
+	waiting := w.recovery.suspects[:0]
+	for _, s := range w.recovery.suspects {
+		if !isOver && len(s.text) < output.Kept && (s.grew || w.Awake() < s.due) {
 			s.grew = false
 			waiting = append(waiting, s)
 			continue
@@ -35,46 +35,45 @@ func (n *node) checkUncaught(end *ending) {
 		for _, t := range logs.Traces(string(s.text)) {
 			t.File = s.file
 			if isOfCrash := end != nil && end.panic != nil && end.panic.Mark == t.Mark; !isOfCrash {
-				n.checkTrace(t)
+				w.checkTrace(t)
 			}
 		}
 	}
-	l.recovery.suspects = waiting
-	if l.threads != nil {
-		l.threads.check(end, isOver)
+	w.recovery.suspects = waiting
+	if w.threads != nil {
+		w.threads.check(end, isOver)
 	}
 }
 
-func (n *node) collectSuspect(file string, fresh []byte) {
+func (w *Watch) collectSuspect(file string, fresh []byte) {
 	if len(fresh) == 0 {
 		return
 	}
-	r := &n.life.recovery
+	r := &w.recovery
 	if at := slices.IndexFunc(r.suspects, func(s suspectText) bool { return s.file == file }); at >= 0 {
 		r.suspects[at].text, r.suspects[at].grew = append(r.suspects[at].text, fresh...), true
 	} else if logs.MayHaveUncaught(fresh) {
-		r.suspects = append(r.suspects, suspectText{file: file, text: bytes.Clone(fresh), due: n.life.trouble.limit(n)})
+		r.suspects = append(r.suspects, suspectText{file: file, text: bytes.Clone(fresh), due: w.limit()})
 	}
 }
 
-func (n *node) checkTrace(t logs.Trace) {
-	w := n.world
+func (w *Watch) checkTrace(t logs.Trace) {
 	first := firstLineOf(t.Panic)
 	mayBeCovered := !t.OfRuntime() || t.Ends == logs.EndsUnknown
 	switch {
 	case t.Ends == logs.EndsNothing:
-	case mayBeCovered && n.role.MayRecover.Covers(t.Text):
-		w.stage.Exempt(checker.ExemptExitAllowed)
-		w.note(n.Proc, kind.Told, "goes on after a failure, which may_recover permits: "+first)
+	case mayBeCovered && w.config.Role.MayRecover.Covers(t.Text):
+		w.run.Exempt(checker.ExemptExitAllowed)
+		w.note(kind.Told, "goes on after a failure, which may_recover permits: "+first)
 	case t.Ends == logs.EndsThread:
 		text := "a thread of the program failed: " + first
 		if mayBeCovered {
 			text += ". If it does so on purpose, see the key may_recover"
 		}
-		w.note(n.Proc, kind.Panicked, "has lost a thread: "+first, "reason", first, "stack", t.Stack, "mark", 1)
-		n.findCrash(ending{rule: "program-panicked", text: text, mark: t.Mark, stack: t.Stack})
-	case w.doubt == "":
-		w.doubt = fmt.Sprintf("the main thread of %s may have ended with %.200q. If it catches that exception, "+
-			"add may_recover = [%q] to [[server]]", stage.NameOf(n.Proc), first, logs.SteadyPart(t.Root()))
+		w.note(kind.Panicked, "has lost a thread: "+first, "reason", first, "stack", t.Stack, "mark", 1)
+		w.findCrash(ending{rule: "program-panicked", text: text, mark: t.Mark, stack: t.Stack})
+	default:
+		w.doubt(fmt.Sprintf("the main thread of %s may have ended with %.200q. If it catches that exception, "+
+			"add may_recover = [%q] to [[server]]", w.name(), first, logs.SteadyPart(t.Root())))
 	}
 }

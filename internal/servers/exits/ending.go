@@ -1,4 +1,4 @@
-package cluster
+package exits
 
 import (
 	"cmp"
@@ -35,15 +35,15 @@ type ending struct {
 // panicCode is the exit code of a Go program after a panic or a fatal error.
 const panicCode = 2
 
-// linesOfAnExit is how many of the last lines can have a part of may_exit.
-const linesOfAnExit = 10
+// LinesOfAnExit is how many of the last lines can have a part of may_exit.
+const LinesOfAnExit = 10
 
 // ending says how the process has ended. A fault names that, whatever its handler has done.
-func (n *node) ending(p *native.Process, exit native.Exit) ending {
+func (w *Watch) ending(p *native.Process, exit native.Exit) ending {
 	fault := p.HandledFault()
-	e := n.endingByFault(p, exit, fault)
+	e := w.endingByFault(p, exit, fault)
 	e.ender = p.Ender()
-	if message := n.life.output.BeforeAbort(); message != nil && !p.IsChild() && cmp.Or(fault.Signal, exit.Signal) == native.SIGABRT {
+	if message := w.output.BeforeAbort(); message != nil && !p.IsChild() && cmp.Or(fault.Signal, exit.Signal) == native.SIGABRT {
 		e.addMessage(message)
 	}
 	return e
@@ -59,14 +59,14 @@ func (e *ending) addMessage(beforeSignal *logs.Panic) {
 	e.text += ". Before its handler ran: " + firstLineOf(*beforeSignal)
 }
 
-func (n *node) endingByFault(p *native.Process, exit native.Exit, fault native.Fault) ending {
-	byOutput := n.endingByOutput(p, exit)
+func (w *Watch) endingByFault(p *native.Process, exit native.Exit, fault native.Fault) ending {
+	byOutput := w.endingByOutput(p, exit)
 	crash := logs.FaultCrash(int(fault.Signal), fault.Stack)
 	isNamedAbort := fault.Signal == native.SIGABRT && byOutput.bySignal // that name also has its message
 	if crash == nil || isNamedAbort {
 		return byOutput
 	}
-	e := foreignCrash(exit, crash.WithLog(n.life.output.Of(p), n.life.output.Age, n.world.file.Timeout))
+	e := foreignCrash(exit, crash.WithLog(w.output.Of(p), w.output.Age, w.config.Timeout))
 	e.bySignal = true
 	if fault.Signal == native.SIGABRT {
 		e.addAbort(p.Abort())
@@ -78,24 +78,24 @@ func (n *node) endingByFault(p *native.Process, exit native.Exit, fault native.F
 	return e
 }
 
-func (n *node) endingByOutput(p *native.Process, exit native.Exit) ending {
-	output, timeout := n.life.output.Of(p), n.world.file.Timeout
+func (w *Watch) endingByOutput(p *native.Process, exit native.Exit) ending {
+	output, timeout := w.output.Of(p), w.config.Timeout
 	if p.HasC() {
-		if crash := logs.SignalCrash(int(exit.Signal), output, n.life.output.Age, timeout); crash != nil {
+		if crash := logs.SignalCrash(int(exit.Signal), output, w.output.Age, timeout); crash != nil {
 			e := foreignCrash(exit, crash)
 			e.bySignal = true
 			e.addAbort(p.Abort())
 			return e
 		}
 	}
-	if n.isBinary() {
-		return endingOfBinary(exit, output, n.life.output.Age, timeout)
+	if w.state().Binary {
+		return endingOfBinary(exit, output, w.output.Age, timeout)
 	}
-	byWords := endingOf(exit, output, n.life.output.Age, timeout)
-	if byWords.panic == nil || p.ExitStack() == nil || n.life.recovery.hasHappened {
+	byWords := endingOf(exit, output, w.output.Age, timeout)
+	if byWords.panic == nil || p.ExitStack() == nil || w.recovery.hasHappened {
 		return byWords
 	}
-	e := plainExit(howOf(exit), output, n.life.output.Age, timeout) // it has called os.Exit, whatever its log says
+	e := plainExit(How(exit), output, w.output.Age, timeout) // it has called os.Exit, whatever its log says
 	e.bareMark = byWords.mark
 	return e
 }
@@ -120,8 +120,6 @@ func (e *ending) addAbort(a native.Abort) {
 	}
 }
 
-func (n *node) isBinary() bool { return !n.runsSteps() && n.role.Builds[n.source()].Binary != "" }
-
 // endingOfBinary is endingOf for a binary that no signal has crashed.
 func endingOfBinary(exit native.Exit, output string, age func(later int) time.Duration, timeout time.Duration) ending {
 	byLog := endingByLog(exit, output, age, timeout)
@@ -144,7 +142,7 @@ func endingByLog(exit native.Exit, output string, age func(later int) time.Durat
 	if crash := cause.Uncaught(); crash != nil && exit.Code != 0 && age(cause.Later) <= timeout {
 		return foreignCrash(exit, crash)
 	}
-	e := exitWith(cause, entries, howOf(exit), strings.Split(strings.TrimSpace(output), "\n"), age, timeout)
+	e := exitWith(cause, entries, How(exit), strings.Split(strings.TrimSpace(output), "\n"), age, timeout)
 	if cause != nil && cause.HasTrace() && age(cause.Later) > timeout { // threads.check adds the later ones
 		e.caught = []logs.Report{cause.Report()}
 	}
@@ -152,7 +150,7 @@ func endingByLog(exit native.Exit, output string, age func(later int) time.Durat
 }
 
 func foreignCrash(exit native.Exit, crash *logs.Panic) ending {
-	text := "the program ended with " + howOf(exit) + ": " + firstLineOf(*crash)
+	text := "the program ended with " + How(exit) + ": " + firstLineOf(*crash)
 	return ending{rule: "program-ended", text: text, mark: crash.Mark, reason: crash.Text, stack: crash.Stack, panic: crash, isForeign: true}
 }
 
@@ -165,7 +163,8 @@ func (e *ending) nameSIGPIPE(exit native.Exit) {
 	}
 }
 
-func howOf(exit native.Exit) string {
+// How returns "exit code 1" or "signal 6".
+func How(exit native.Exit) string {
 	if exit.Signal != 0 {
 		return fmt.Sprintf("signal %d", exit.Signal)
 	}
@@ -174,7 +173,7 @@ func howOf(exit native.Exit) string {
 
 // endingOf reads the output of a Go program that has ended. age and timeout are those of logs.CauseOf.
 func endingOf(exit native.Exit, output string, age func(later int) time.Duration, timeout time.Duration) ending {
-	how := howOf(exit)
+	how := How(exit)
 	e := ending{rule: "program-ended"}
 	if exit.Code == panicCode || exit.Signal != 0 {
 		e.panic = logs.Crash(output)
@@ -204,7 +203,7 @@ func plainExit(how, output string, age func(later int) time.Duration, timeout ti
 func exitWith(cause *logs.Cause, entries []logs.Entry, how string, lines []string, age func(later int) time.Duration, timeout time.Duration) ending {
 	e := ending{rule: "program-ended", cause: cause}
 	last := dump.LastWords(complaint(lines))
-	e.lastLines = lines[max(0, len(lines)-linesOfAnExit):]
+	e.lastLines = lines[max(0, len(lines)-LinesOfAnExit):]
 	if cause == nil {
 		e.mark, e.reason = how+" for an unknown reason", how+": "+briefly(last)
 		e.text = "the program ended with " + e.reason + ". Its log does not say why, so an entry for this finding would be broad: it would hide each such exit"
@@ -220,24 +219,25 @@ func exitWith(cause *logs.Cause, entries []logs.Entry, how string, lines []strin
 	}
 	// An earlier line is about something else, unless it came together with a cause that is only the last line.
 	count := cause.Later + 1
-	for !cause.Grave && count < linesOfAnExit && age(count) == age(cause.Later) {
+	for !cause.Grave && count < LinesOfAnExit && age(count) == age(cause.Later) {
 		count++
 	}
 	if cause.HasTrace() {
-		e.lastLines = lines // its stack alone may have more than linesOfAnExit
+		e.lastLines = lines // its stack alone may have more than LinesOfAnExit
 	}
 	e.lastLines = e.lastLines[max(0, len(e.lastLines)-count):]
 	return e
 }
 
-const givesUpMark = "gave up: "
+// GivesUpMark begins the mark of a server that has written a line of gives_up.
+const GivesUpMark = "gave up: "
 
 // gaveUpWith returns the ending of a program that has written a line with a part of gives_up.
 func gaveUpWith(line string) ending {
 	text := briefly(line)
 	return ending{
 		rule: "program-ended", text: "the program gave up: " + text, reason: "it gave up: " + text,
-		mark: givesUpMark + logs.WordsOfLine(line), lastLines: []string{line},
+		mark: GivesUpMark + logs.WordsOfLine(line), lastLines: []string{line},
 	}
 }
 
@@ -274,3 +274,16 @@ const longestUsage = 1000
 
 // flagError matches the errors of the packages flag and pflag.
 var flagError = regexp.MustCompile(`^(\S+: )?(flag provided but not defined: |flag needs an argument: |bad flag syntax: |unknown (shorthand )?flag: |invalid (boolean )?(value|argument) ".*" for (flag |")?-)`)
+
+// calls returns the calls that have led to the end of a program. Those at a limit of real time differ from run to run.
+func (e *ending) calls() string {
+	if e.rule == "program-busy" || e.rule == "program-too-large" {
+		return ""
+	}
+	return dump.Calls(e.stack)
+}
+
+func (e *ending) firstReason() string {
+	first, _, _ := strings.Cut(e.reason, "\n")
+	return first
+}

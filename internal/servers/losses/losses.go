@@ -1,8 +1,9 @@
-package cluster
-
+// Package losses remembers which files of a server a power loss has broken, and names an exit by such a file.
+//
 // One missing sync can hit many files, and the log names each in other words. So an exit right after the read of such a file is
 // named by the calls of the exit, the kind of loss, and the calls that had opened the file for writing. Errors that come back to one
 // log.Fatal have the same calls, so the words after the name of the file stay.
+package losses
 
 import (
 	"bytes"
@@ -10,27 +11,32 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/cespare/xxhash/v2"
 
 	"raftsim/internal/check/names"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
+	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/disk"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/workload"
 	"raftsim/sim"
 )
 
-// hitFiles is what a server's machine remembers across its lives.
-type hitFiles struct {
+// Tracker is what a server's machine remembers across its lives.
+type Tracker struct {
+	machine    *stage.Machine
+	files      *files.FS
 	writers    map[uint64]*native.Stack // by inode: the last open for writing
 	firstOpens map[uint64]sim.Time      // by inode
-	all        []hitFile                // the oldest first
+	all        []File                   // the oldest first
 }
 
-// hitFile is a file that a power loss has broken.
-type hitFile struct {
+// File is a file that a power loss has broken.
+type File struct {
 	name   string
 	inode  uint64
 	loss   fileLoss
@@ -48,28 +54,36 @@ const (
 	lostForgotten fileLoss = "a failed sync and a power loss broke a file"
 )
 
-func (n *node) opensToWrite(inode uint64, calls *native.Stack) {
-	h := &n.hit
-	if h.writers == nil {
-		h.writers, h.firstOpens = map[uint64]*native.Stack{}, map[uint64]sim.Time{}
+// New returns the tracker of a machine.
+func New(m *stage.Machine, fs *files.FS) *Tracker {
+	return &Tracker{machine: m, files: fs, writers: map[uint64]*native.Stack{}, firstOpens: map[uint64]sim.Time{}}
+}
+
+// OpensToWrite is a native.Config.OpensToWrite.
+func (t *Tracker) OpensToWrite(inode uint64, calls *native.Stack) {
+	if _, isKnown := t.firstOpens[inode]; !isKnown {
+		t.firstOpens[inode] = t.machine.Run.Kernel.Now()
 	}
-	if _, isKnown := h.firstOpens[inode]; !isKnown {
-		h.firstOpens[inode] = n.world.stage.Kernel.Now()
-	}
-	h.writers[inode] = calls
-	n.seeSnapshotCode(calls)
+	t.writers[inode] = calls
+}
+
+// Follow calls losePower, and returns what the disk has lost by that.
+func (t *Tracker) Follow(losePower func()) workload.DiskLoss {
+	before := t.filesAtRisk()
+	losePower()
+	return t.notePowerLoss(before)
 }
 
 // fileAtRisk is a file just before a power loss.
 type fileAtRisk struct {
-	hitFile               // its loss is "" if all its bytes are durable
+	File                  // its loss is "" if all its bytes are durable
 	content, whole uint64 // the hashes of what it has, and of its last synced state
 }
 
-func (n *node) filesAtRisk() (all []fileAtRisk) {
-	for _, s := range n.Disk.FileStates() {
-		stat, _ := n.files.Stat(nil, s.Name, false) // the disk has just listed it
-		f := fileAtRisk{hitFile: hitFile{name: s.Name, inode: stat.Inode, writer: n.hit.writers[stat.Inode]}}
+func (t *Tracker) filesAtRisk() (all []fileAtRisk) {
+	for _, s := range t.machine.Disk.FileStates() {
+		stat, _ := t.files.Stat(nil, s.Name, false) // the disk has just listed it
+		f := fileAtRisk{File: File{name: s.Name, inode: stat.Inode, writer: t.writers[stat.Inode]}}
 		switch {
 		case bytes.Equal(s.Content, s.Durable):
 		case len(s.Durable) == 0:
@@ -87,13 +101,13 @@ func (n *node) filesAtRisk() (all []fileAtRisk) {
 }
 
 // notePowerLoss compares the files with those before the power loss. A file that is back at its last synced state is not broken.
-func (n *node) notePowerLoss(before []fileAtRisk) (lost workload.DiskLoss) {
-	now := n.Disk.FileStates()
+func (t *Tracker) notePowerLoss(before []fileAtRisk) (lost workload.DiskLoss) {
+	now := t.machine.Disk.FileStates()
 	lost.OldestFile = sim.Never
 	for _, f := range before {
 		content, exists := contentOf(f.name, now)
 		if !exists || f.loss == "" && xxhash.Sum64(content) != f.content {
-			lost.OldestFile = min(lost.OldestFile, n.hit.firstOpens[f.inode])
+			lost.OldestFile = min(lost.OldestFile, t.firstOpens[f.inode])
 		}
 		switch {
 		case !exists:
@@ -108,33 +122,33 @@ func (n *node) notePowerLoss(before []fileAtRisk) (lost workload.DiskLoss) {
 		}
 		lost.Data, lost.Forgotten = true, lost.Forgotten || f.loss == lostForgotten
 		if !exists || f.left != f.whole {
-			n.hit.all = append(n.hit.all, f.hitFile)
+			t.all = append(t.all, f.File)
 		}
 	}
 	return lost
 }
 
-func contentOf(name string, files []disk.FileState) (content []byte, exists bool) {
-	at, exists := slices.BinarySearchFunc(files, name, func(s disk.FileState, name string) int { return strings.Compare(s.Name, name) })
+func contentOf(name string, all []disk.FileState) (content []byte, exists bool) {
+	at, exists := slices.BinarySearchFunc(all, name, func(s disk.FileState, name string) int { return strings.Compare(s.Name, name) })
 	if !exists {
 		return nil, false
 	}
-	return files[at].Content, true
+	return all[at].Content, true
 }
 
-// lastHitFile returns the file that the process has read last, if that was recent, and the file is still as a power loss left it.
-func (n *node) lastHitFile() *hitFile {
-	read := n.life.process.LastRead()
-	if read.Ago > n.world.file.Timeout {
+// LastRead returns the file that a process has read last, if that was within a timeout, and the file is still as a power loss left it.
+func (t *Tracker) LastRead(p *native.Process, timeout time.Duration) *File {
+	read := p.LastRead()
+	if read.Ago > timeout {
 		return nil
 	}
-	for _, f := range slices.Backward(n.hit.all) {
+	for _, f := range slices.Backward(t.all) {
 		isName := func(missing string) bool { return strings.HasSuffix(f.name, path.Join("/", missing)) }
 		if f.loss == lostFile && slices.ContainsFunc(read.Missing, isName) {
 			return &f
 		}
 		if f.loss != lostFile && f.inode == read.Inode {
-			if content, _ := contentOf(f.name, n.Disk.FileStates()); xxhash.Sum64(content) == f.left {
+			if content, _ := contentOf(f.name, t.machine.Disk.FileStates()); xxhash.Sum64(content) == f.left {
 				return &f
 			}
 		}
@@ -142,35 +156,18 @@ func (n *node) lastHitFile() *hitFile {
 	return nil
 }
 
-// fileBehind returns the broken file that may have ended a server, or nil.
-func (n *node) fileBehind(e ending) *hitFile {
-	if e.panic != nil && e.panic.OfRuntime() {
-		return nil
-	}
-	return n.lastHitFile()
-}
+// Name returns the path of the file.
+func (f *File) Name() string { return f.name }
 
-// nameByLoss renames the exit of a server that has just read a broken file.
-func (n *node) nameByLoss(e *ending) {
-	if f := n.fileBehind(*e); f != nil {
-		e.mark = n.markByLoss(*e)
-		e.note += fmt.Sprintf("just before, the server read %s, which a power loss had hit\n", f.name)
-	}
-}
-
-// markByLoss returns the mark for nameByLoss. Without the calls, it only takes out the name of the file.
-func (n *node) markByLoss(e ending) string {
-	f := n.fileBehind(e)
-	if f == nil {
-		return e.mark
-	}
-	mark := withoutFileName(e.mark, f.name)
-	if writer := dump.Place(names.WithoutTypes(f.writer.Frames())); writer != "" && !n.life.process.HasC() {
+// Rename returns the mark of an exit that has followed a read of the file. Without the calls, it only takes out the name of the file.
+func (f *File) Rename(mark string, p *native.Process) string {
+	mark = withoutFileName(mark, f.name)
+	if writer := dump.Place(names.WithoutTypes(f.writer.Frames())); writer != "" && !p.HasC() {
 		how, words, _ := strings.Cut(mark, ": ")
 		if at := strings.LastIndex(words, anyFile); at >= 0 && !strings.HasSuffix(words, anyFile) && words[at+len(anyFile)] != ',' {
 			mark = how + ": " + words[at:]
 		}
-		if place := dump.Place(names.WithoutTypes(n.life.process.ExitStack().Frames()), "github.com/rs/zerolog"); place != "" { // a panic has it already
+		if place := dump.Place(names.WithoutTypes(p.ExitStack().Frames()), "github.com/rs/zerolog"); place != "" { // a panic has it already
 			mark += ", " + place
 		}
 		mark += fmt.Sprintf(", after %s, opened %s", f.loss, writer)

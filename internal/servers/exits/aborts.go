@@ -1,4 +1,4 @@
-package cluster
+package exits
 
 // Many servers abort on purpose after a failed sync or write. The kernel knows which thread got the error, and which one sent
 // SIGABRT, ran into a trap or panicked. If that is one thread, and it has only logged in between, the error is the cause. For any
@@ -13,28 +13,26 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/crash/logs"
-	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/native"
-	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/output"
 )
 
 // watchGoroutines is watchThreads for a server in Go. The kernel does not see a goroutine take other work from a channel, so its pause is short.
-func (n *node) watchGoroutines(l *life, c *native.Config) {
-	l.reactions = &threads{node: n, living: map[int64]*thread{}, pause: int64(5 * time.Millisecond)}
-	c.Threads = l.reactions
+func (w *Watch) watchGoroutines(c *native.Config) {
+	w.reactions = &threads{watch: w, living: map[int64]*thread{}, pause: int64(5 * time.Millisecond)}
+	c.Threads = w.reactions
 	c.Output = func(b []byte) {
-		l.reactions.noteWriteInGo("", b)
-		l.output.Written(b)
+		w.reactions.noteWriteInGo("", b)
+		w.output.Written(b)
 	}
 	c.FileWritten = func(name string, b []byte) {
-		l.reactions.noteWriteInGo(name, b)
-		l.output.FileWritten(name, b)
+		w.reactions.noteWriteInGo(name, b)
+		w.output.FileWritten(name, b)
 	}
 }
 
 func (ts *threads) noteWriteInGo(file string, text []byte) {
-	if !ts.node.up() || len(text) == 0 || ts.errorUntil == 0 || ts.now() >= ts.errorUntil {
+	if !ts.watch.isUp() || len(text) == 0 || ts.errorUntil == 0 || ts.now() >= ts.errorUntil {
 		return
 	}
 	ts.noteWrite(file, text)
@@ -45,7 +43,7 @@ func (ts *threads) noteWriteInGo(file string, text []byte) {
 
 // GetsDiskError implements native.ThreadWatcher.
 func (ts *threads) GetsDiskError(id int64) {
-	if !ts.node.up() {
+	if !ts.watch.isUp() {
 		return
 	}
 	if ts.now() >= ts.errorUntil {
@@ -54,13 +52,13 @@ func (ts *threads) GetsDiskError(id int64) {
 		}
 		ts.logged = nil
 	}
-	ts.errorUntil = ts.node.life.trouble.limit(ts.node)
+	ts.errorUntil = ts.watch.limit()
 	t := ts.withID(id)
 	t.errorUntil, t.reactsUntil = ts.errorUntil, ts.now()+ts.pause
-	if hasFailedRead := ts.node.Disk.Stats().ReadErrors > ts.node.life.trouble.seen.ReadErrors; hasFailedRead {
+	if hasFailedRead := ts.watch.config.Machine.Disk.Stats().ReadErrors > ts.watch.trouble.seen.ReadErrors; hasFailedRead {
 		t.reactsUntil = 0 // it may log that, go on without the data, and fail for the lack of it
 	}
-	t.goroutine = ts.node.life.process.GoroutineID(id)
+	t.goroutine = ts.watch.process().GoroutineID(id)
 }
 
 // noteWrite takes a write of the current thread to a file, or with "" to its output.
@@ -74,22 +72,21 @@ func (ts *threads) noteWrite(file string, text []byte) {
 	}
 }
 
-// survivesChange implements files.Config.Moment. A logger may create, write and sync its file, but a new name is other work.
-func (n *node) survivesChange(op files.Op) bool {
-	if n.up() && n.life.reactions != nil && op == files.OpRename {
-		n.life.reactions.current().reactsUntil = 0
+// Renames notes that the current thread renames a file. A logger may create, write and sync its file, but a new name is other work.
+func (w *Watch) Renames() {
+	if w.reactions != nil {
+		w.reactions.current().reactsUntil = 0
 	}
-	return n.survives(nemesis.Moment(op))
 }
 
 // abortsAtError reports whether the aborting thread has just got an error of the disk, and has only logged since.
-func (n *node) abortsAtError(e ending) bool {
-	ts := n.life.reactions
+func (w *Watch) abortsAtError(e ending) bool {
+	ts := w.reactions
 	if ts == nil || e.panic == nil {
 		return false
 	}
 	if e.bySignal {
-		return n.trapsAtError(e) || ts.aborter != nil && ts.aborter.abortsAtError && n.life.trouble.awake < ts.aborter.errorUntil
+		return w.trapsAtError(e) || ts.aborter != nil && ts.aborter.abortsAtError && w.trouble.awake < ts.aborter.errorUntil
 	}
 	for _, t := range ts.living {
 		if t.goroutine != 0 && ts.now() < t.reactsUntil && strings.HasPrefix(e.stack, fmt.Sprint("goroutine ", t.goroutine, " ")) {
@@ -100,12 +97,12 @@ func (n *node) abortsAtError(e ending) bool {
 }
 
 // recoversAtError returns the exemption for a recovered panic that would be accepted if it had ended the server.
-func (n *node) recoversAtError(p logs.Panic) (checker.Exemption, bool) {
-	t, exemption := &n.life.trouble, checker.ExemptExitOnDiskError
+func (w *Watch) recoversAtError(p logs.Panic) (checker.Exemption, bool) {
+	t, exemption := &w.trouble, checker.ExemptExitOnDiskError
 	if t.errorUntil < t.fullUntil {
 		exemption = checker.ExemptExitOnFullDisk
 	}
-	ts := n.life.reactions
+	ts := w.reactions
 	if ts == nil || p.OfRuntime() {
 		return 0, false
 	}
@@ -115,8 +112,8 @@ func (n *node) recoversAtError(p logs.Panic) (checker.Exemption, bool) {
 }
 
 // trapsAtError is abortsAtError for __builtin_trap, which gives one of two signals. Anywhere else, those are runtime errors.
-func (n *node) trapsAtError(e ending) bool {
-	ts := n.life.reactions
+func (w *Watch) trapsAtError(e ending) bool {
+	ts := w.reactions
 	if ts == nil || !e.bySignal || e.panic.Root() != "SIGILL" && e.panic.Root() != "SIGTRAP" {
 		return false
 	}
@@ -131,43 +128,43 @@ func (ts *threads) Aborts() {
 }
 
 // mayAbortOnPurpose reports whether the program itself has ended with a panic or an abort, soon after an error of its disk.
-func (n *node) mayAbortOnPurpose(e ending) bool {
-	t := &n.life.trouble
+func (w *Watch) mayAbortOnPurpose(e ending) bool {
+	t := &w.trouble
 	return e.panic != nil && !e.panic.OfRuntime() && t.awake < max(t.fullUntil, t.errorUntil)
 }
 
 // isDeclaredAbort reports whether may_exit covers such an end. A part must be in its name, its message, or the output of the
 // aborting thread since the error. The value true covers only a thread that has got the error itself.
-func (n *node) isDeclaredAbort(e ending) bool {
-	if !n.mayAbortOnPurpose(e) {
+func (w *Watch) isDeclaredAbort(e ending) bool {
+	if !w.mayAbortOnPurpose(e) {
 		return false
 	}
 	text, gotError := e.mark+"\n"+e.panic.Root(), false
-	if t := n.aborter(e); t != nil {
+	if t := w.aborter(e); t != nil {
 		text += "\n" + logs.WithoutColours(string(t.sinceError))
-		gotError = n.life.trouble.awake < t.errorUntil
+		gotError = w.trouble.awake < t.errorUntil
 	}
-	if n.role.MayExit.Always {
+	if w.config.Role.MayExit.Always {
 		return gotError
 	}
-	return n.role.MayExit.Covers(text)
+	return w.config.Role.MayExit.Covers(text)
 }
 
 // aborter returns the thread whose output can declare an abort, or nil. A failed assertion has a message of its own.
-func (n *node) aborter(e ending) *thread {
-	if n.life.threads == nil || e.panic.HasLine {
+func (w *Watch) aborter(e ending) *thread {
+	if w.threads == nil || e.panic.HasLine {
 		return nil
 	}
-	return n.life.threads.aborter
+	return w.threads.aborter
 }
 
 // adviceOnAbort returns a line that says how to permit an end, or "".
-func (n *node) adviceOnAbort(e ending) string {
-	if !n.mayAbortOnPurpose(e) {
+func (w *Watch) adviceOnAbort(e ending) string {
+	if !w.mayAbortOnPurpose(e) {
 		return ""
 	}
 	part := e.mark
-	if t := n.aborter(e); t != nil {
+	if t := w.aborter(e); t != nil {
 		if entries := logs.Entries(string(t.sinceError)); len(entries) > 0 {
 			part = logs.SteadyMessage(entries[0].Line)
 		}

@@ -1,4 +1,4 @@
-package cluster
+package exits
 
 // This file explains a server that does not start. Its last words are often the same for each reason.
 
@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/checker"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/run/stage"
 	"raftsim/sim"
@@ -27,39 +26,56 @@ func (s *startLog) add(line []byte) {
 	s.last = append(append(s.last, line...), '\n')
 }
 
-// isStarting reports whether a process has yet to show that it works. Many servers listen before they read their data.
-func (n *node) isStarting(l *life) bool {
-	return !n.isClient() && (!l.ready && !l.stopping || l.trouble.awake < l.settles || !n.world.window.formed())
+// Logs takes each line of the output and of the log files.
+func (w *Watch) Logs(line []byte) {
+	if w.isStarting() {
+		w.machine.startLog.add(line)
+	}
 }
 
-func (n *node) entriesOf(log []byte) []logs.Entry {
-	if n.isBinary() {
+// KeepStart comes at the end of a process that no violation accuses. If it has shown that it works, its start is the
+// model for later ones.
+func (w *Watch) KeepStart() {
+	if log := &w.machine.startLog; !w.isStarting() {
+		log.successful = append(log.successful[:0], log.last...)
+	}
+}
+
+// isStarting reports whether a process has yet to show that it works. Many servers listen before they read their data.
+func (w *Watch) isStarting() bool {
+	s := w.state()
+	return !w.isClient() && (!s.Ready && !s.Stopping || w.trouble.awake < w.settles || !s.Formed)
+}
+
+func (m *Machine) entriesOf(log []byte) []logs.Entry {
+	if m.config.Host.State().Binary {
 		return logs.ForeignEntries(string(log))
 	}
 	return logs.Entries(string(log))
 }
 
 // explainStart adds the last lines to the ending of a failed start, and names an exit by its error.
-func (n *node) explainStart(e *ending, how string) {
-	if !n.isStarting(n.life) || e.panic != nil && !e.isForeign {
+func (w *Watch) explainStart(e *ending, how string) {
+	if !w.isStarting() || e.panic != nil && !e.isForeign {
 		return
 	}
-	e.note += n.lastLines("\n") + "\n"
-	stack := n.life.process.ExitStack()
+	e.note += w.machine.LastLines("\n") + "\n"
+	stack := w.process().ExitStack()
 	isByLogger := stack != nil && slices.ContainsFunc(stack.Functions(), func(name string) bool { return strings.Contains(name, ".Fatal") })
-	if e.panic != nil || n.life.output.GaveUp() != "" || isByLogger {
+	if e.panic != nil || w.output.GaveUp() != "" || isByLogger {
 		return
 	}
-	if reason := logs.ReasonOfStart(n.entriesOf(n.startLog.last), n.entriesOf(n.startLog.successful), e.cause); reason != nil {
+	m := w.machine
+	if reason := logs.ReasonOfStart(m.entriesOf(m.startLog.last), m.entriesOf(m.startLog.successful), e.cause); reason != nil {
 		e.mark, e.reason, e.stack = how+": "+reason.Mark, how+": "+briefly(reason.Line), reason.Stack
 		e.text = "the program ended with " + e.reason
 	}
 }
 
-// lastLines quotes the end of the last start. Of lines with the same words, it has only the last.
-func (n *node) lastLines(separator string) string {
+// LastLines quotes the end of the last start. Of lines with the same words, it has only the last.
+func (m *Machine) LastLines(separator string) string {
 	const linesShown = 6
-	name, entries := stage.NameOf(n.Proc), n.entriesOf(n.startLog.last)
+	name, entries := stage.NameOf(m.config.Machine.Proc), m.entriesOf(m.startLog.last)
 	if len(entries) == 0 {
 		return name + " logged nothing at its start"
 	}
@@ -71,13 +87,4 @@ func (n *node) lastLines(separator string) string {
 		}
 	}
 	return strings.Join(lines, separator)
-}
-
-// noteLastLines adds them to the violations of a server that does not get ready, and of a cluster that has never formed.
-func (w *world) noteLastLines(all []checker.Violation) {
-	for i, v := range all {
-		if v.Property == checker.Liveness && (v.Rule == "server-not-ready" || !w.window.formed()) {
-			all[i].Limitations += w.node(max(sim.ProcID(v.Node), 1)).lastLines("\n") + "\n"
-		}
-	}
 }
