@@ -248,6 +248,7 @@ var table = []room{
 		"internal/crash/...", "internal/engine/linux/...", "internal/engine/native",
 		"internal/servers/clusterfile", "internal/servers/journal", "internal/servers/losses", "internal/servers/output",
 	}},
+	{name: "internal/servers/children", floor: 6, below: 5, imports: []string{"internal/crash/dump", "internal/engine/native", "internal/servers/journal", "internal/servers/nemesis"}},
 	{name: "internal/servers/defects", floor: 6, imports: []string{"checker", "internal/check/names", "internal/engine/build", "internal/engine/program"}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{"internal/servers/...", "internal/crash/...", "internal/bundle", "internal/store/plaindata"}},
 	{name: "internal/gotest", floor: 6, below: 6, imports: []string{"internal/crash/...", "internal/bundle"}},

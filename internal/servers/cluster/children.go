@@ -1,138 +1,46 @@
 package cluster
 
-// This file has the child processes of a binary: the faults that hit one alone, and their stacks.
+// This file connects package children to a server.
 
 import (
-	"fmt"
-	"slices"
 	"time"
 
-	"raftsim/internal/crash/dump"
 	"raftsim/internal/engine/native"
-	"raftsim/internal/report/sentences"
-	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/children"
 	"raftsim/sim"
 )
 
-// These are kinds of events. Each has the value process.
-const (
-	kindChildKilled = "child-killed"
-	kindChildPaused = "child-paused"
-)
-
-// children is a part of each life.
-type children struct {
-	waiting     []sim.Disturbance // faults that have found no child; N counts down with the turns of the next ones
-	sparedUntil sim.Time          // no fault ends the server until then; see killsCaller
-}
-
 // strikeChild injects kill-child or pause-child.
 func (n *node) strikeChild(d sim.Disturbance) {
-	if !n.up() {
-		return
+	if n.up() && n.children.Inject(n.life.process, d) {
+		n.setAlarm()
 	}
-	all := n.life.process.Children()
-	if len(all) == 0 {
-		n.life.children.waiting = append(n.life.children.waiting, d)
-		return
-	}
-	n.hitChild(all[len(all)-1-int(d.Value.N-1)%len(all)], d)
-	n.setAlarm()
 }
 
 // lookAtChildren follows each turn.
 func (n *node) lookAtChildren() {
-	const mostTurns = 4 // a child that writes a snapshot has only a few
-	w, c := n.world, &n.life.children
-	if n.isClient() || !n.life.process.HasForked() {
-		return
+	if !n.isClient() && n.life.process.HasForked() {
+		n.life.watch.FollowPorts()
+		n.children.AfterTurn(n.life.process, n.world.faultsEnded)
 	}
-	n.life.watch.FollowPorts()
-	if !n.hasChildFaults && w.nemesis.Active() {
-		n.hasChildFaults = true
-		w.queue(w.nemesis.Forked(n.Proc))
-	}
-	child := n.life.process.Acting()
-	if len(c.waiting) == 0 || w.faultsEnded || !slices.Contains(n.life.process.Children(), child) {
-		return
-	}
-	d := &c.waiting[0]
-	d.Value.N--
-	if d.Value.N%mostTurns == 0 {
-		n.hitChild(child, *d)
-		c.waiting = c.waiting[1:]
-	}
-}
-
-func (n *node) hitChild(child *native.Process, d sim.Disturbance) {
-	w, name := n.world, nameOfChild(child)
-	if d.Key.Purpose() == nemesis.PurposePauseChild {
-		length := max(min(time.Duration(d.Value.For), w.nemesis.Window()-time.Duration(w.stage.Kernel.Now())), time.Millisecond)
-		w.counts.pausedChildren++
-		w.note(n.Proc, kindChildPaused, fmt.Sprintf("has a child that is paused for %s: %s", sentences.Roughly(length), name), "process", child.Name(), "mark", 1)
-		w.majority.HoldUp(n.Proc, length)
-		n.life.watch.Skip(length)
-		n.interruptCalls(child)
-		child.PauseAlone(length)
-	} else if w.MayStop(n.Proc) { // the server may end without it
-		w.counts.killedChildren++
-		n.noteKill(child, "")
-		child.KillAlone()
-	}
-}
-
-func nameOfChild(child *native.Process) string {
-	if title := child.Title(); title != "" {
-		return child.Name() + " (" + title + ")"
-	}
-	return child.Name()
-}
-
-// noteKill comes before the kill of a child. where is "", or begins with a space.
-func (n *node) noteKill(child *native.Process, where string) {
-	n.world.note(n.Proc, kindChildKilled, "has a child that is killed"+where+": "+nameOfChild(child), "process", child.Name(), "mark", 1)
-	n.life.watch.LoseChild(child)
-	n.world.majority.Unsettle(0)
-}
-
-// killsCaller implements native.Config.KillsCaller.
-func (n *node) killsCaller(child *native.Process, call, path string) bool {
-	w := n.world
-	if !w.nemesis.Active() || w.nemesis.Excepts(n.Proc, nemesis.PurposeKillCaller) || !w.MayStop(n.Proc) {
-		return false
-	}
-	fault := w.nemesis.ChildCalls(n.Proc, call, path)
-	if fault == nil {
-		return false
-	}
-	w.queue(fault) // for the record
-	n.noteKill(child, " before "+call+" of "+path)
-	n.life.children.sparedUntil = w.stage.Kernel.Now().Add(time.Duration(fault[0].Value.For))
-	return true
 }
 
 // isSpared reports whether a server must go on with what a killed child has left.
-func (n *node) isSpared() bool {
-	return n.up() && !n.world.faultsEnded && n.world.stage.Kernel.Now() < n.life.children.sparedUntil
+func (n *node) isSpared() bool { return n.up() && !n.world.faultsEnded && n.children.SparesServer() }
+
+func (l *life) stacks() string { return children.Stacks(l.process) }
+
+func (h host) MayStop() bool { return h.world.MayStop(h.Proc) }
+
+func (h host) Queue(timed []sim.Disturbance) { h.world.queue(timed) }
+
+func (h host) PausesChild(child *native.Process, length time.Duration) {
+	h.world.majority.HoldUp(h.Proc, length)
+	h.life.watch.Skip(length)
+	h.interruptCalls(child)
 }
 
-// stacks returns those of the first process in which a thread waits for a lock, or else those of the first process.
-func (l *life) stacks() string {
-	if l.process.HasForked() {
-		for p := range l.process.All {
-			if text := p.Stacks(); slices.ContainsFunc(dump.ReadGoroutines(text), (*dump.Goroutine).WaitsForLock) {
-				return text
-			}
-		}
-	}
-	return l.process.Stacks()
-}
-
-// copyStacks returns the stacks of all processes.
-func (l *life) copyStacks() string {
-	text := l.process.CopyStacks()
-	for _, child := range l.process.Children() {
-		text += fmt.Sprintf("\nprocess %s %s\n\n%s", child.Name(), child.Title(), child.CopyStacks())
-	}
-	return text
+func (h host) KillsChild(child *native.Process) {
+	h.life.watch.LoseChild(child)
+	h.world.majority.Unsettle(0)
 }
