@@ -30,6 +30,7 @@ func (w *Writer) keep(e *Event) bool {
 	size, logLimit := e.size(), max(limit, defaultLimit)/logShare
 	loud := e.Kind == kind.Log && w.logSize+size > logLimit
 	switch {
+	case w.Filter != nil:
 	case e.Kind == kind.Violation: // findings are few, and point at these
 	case r.WholeUntil == 0 && w.size+size <= limit && !loud:
 	case w.keepsPast && e.At > w.keepsAfter:

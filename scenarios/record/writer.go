@@ -27,6 +27,8 @@ type Writer struct {
 	Limit int
 	// Stream is called with each new event, which is valid during the call. It may be nil.
 	Stream func(*Event)
+	// Filter gets the events of each step when that step ends. With it, the writer has no Limit. It may be nil.
+	Filter Filter
 	// Observer is for package stage. It may be nil.
 	Observer Observer
 	// NoBuild leaves Summary.Build empty. That hash can need programs that the case never starts.
@@ -41,6 +43,7 @@ type Writer struct {
 	step, cause uint64
 	unused      sim.ProcID // the process of a step that has no event yet, or 0
 
+	sifted     int // the number of events that Filter has kept
 	size       int
 	logSize    int // the part of size that log lines have
 	keepsPast  bool
@@ -140,6 +143,7 @@ func (w *Writer) endStep() {
 		f()
 	}
 	w.Clock, w.after = clock, after
+	w.sift()
 }
 
 // passTime ends the current step if the clock has gone on.

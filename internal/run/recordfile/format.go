@@ -5,8 +5,8 @@
 package recordfile
 
 import (
-	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"strconv"
@@ -120,22 +120,7 @@ type account struct {
 type values []record.Value
 
 // MarshalJSON implements json.Marshaler.
-func (list values) MarshalJSON() ([]byte, error) {
-	var b bytes.Buffer
-	out := encoder(&b)
-	b.WriteByte('{')
-	for i, v := range list {
-		if i > 0 {
-			b.WriteByte(',')
-		}
-		err := out.Encode(v.Name)
-		b.WriteByte(':')
-		if err = errors.Join(err, out.Encode(v.Is)); err != nil {
-			return nil, err
-		}
-	}
-	return append(b.Bytes(), '}'), nil
-}
+func (list values) MarshalJSON() ([]byte, error) { return appendValues(nil, list), nil }
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (list *values) UnmarshalJSON(text []byte) error {
@@ -145,12 +130,12 @@ func (list *values) UnmarshalJSON(text []byte) error {
 	}
 	for in.More() {
 		name, err := in.Token()
-		var raw any
+		var raw jsontext.Value
 		if err = errors.Join(err, in.Decode(&raw)); err != nil {
 			return err
 		}
-		is, ok := valueOf(raw)
-		if !ok {
+		is, err := parseValue(raw)
+		if err != nil {
 			return fmt.Errorf("the value %.40q must be a whole number, a string, or a list of either", name)
 		}
 		*list = append(*list, record.Value{Name: sim.Printable(fmt.Sprint(name)), Is: is})
@@ -158,39 +143,50 @@ func (list *values) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// valueOf returns a decoded value in its type. An empty list becomes nil, which reads as any type.
-func valueOf(raw any) (is any, ok bool) {
-	switch v := raw.(type) {
-	case nil:
-		return nil, true
-	case string:
-		return sentences.PrintableLines(v), true
-	case json.Number:
-		n, err := v.Int64()
-		return n, err == nil
-	case []any:
-		var numbers []int64
-		var texts []string
-		for _, item := range v {
-			switch one, ok := valueOf(item); one := one.(type) {
-			case string:
-				texts = append(texts, one)
-			case int64:
-				if ok {
-					numbers = append(numbers, one)
-				}
-			}
+// parseValue returns the value of an event in its type. An empty list becomes nil, which reads as any type.
+func parseValue(raw jsontext.Value) (is any, err error) {
+	switch raw.Kind() {
+	case 'n':
+		return nil, nil
+	case '"':
+		unquoted, _ := jsontext.AppendUnquote(make([]byte, 0, len(raw)), raw) // half of a surrogate pair becomes U+FFFD
+		if text := string(unquoted); text == sim.Printable(text) {
+			return text, nil
 		}
-		switch len(v) {
-		case 0:
-			return nil, true
-		case len(numbers):
-			return numbers, true
-		case len(texts):
-			return texts, true
-		}
+		return sentences.PrintableLines(string(unquoted)), nil
+	case '[':
+		return parseList(raw)
 	}
-	return nil, false
+	return strconv.ParseInt(string(raw), 10, 64)
+}
+
+func parseList(raw jsontext.Value) (is any, err error) {
+	var items []jsontext.Value
+	if err := json.Unmarshal(raw, &items); err != nil || len(items) == 0 {
+		return nil, err
+	}
+	if items[0].Kind() == '"' {
+		return parseItems[string](items)
+	}
+	return parseItems[int64](items)
+}
+
+var errMixedList = errors.New("a list has only strings, or only whole numbers")
+
+func parseItems[T string | int64](items []jsontext.Value) ([]T, error) {
+	list := make([]T, len(items))
+	for i, item := range items {
+		if item.Kind() == '[' {
+			return nil, errMixedList
+		}
+		is, err := parseValue(item)
+		one, fits := is.(T)
+		if err != nil || !fits {
+			return nil, errMixedList
+		}
+		list[i] = one
+	}
+	return list, nil
 }
 
 // stored returns a value of an account as JSON can hold it. A value of a user's type becomes its text.

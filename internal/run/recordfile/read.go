@@ -7,13 +7,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"raftsim/checker"
 	"raftsim/internal/report/sentences"
@@ -76,9 +77,13 @@ func isObject(data []byte) bool {
 }
 
 // Read reads a record. Its errors are a *scenarios.FileError: one line that names the file.
-func Read(path string) (*record.Record, error) {
+func Read(path string) (*record.Record, error) { return ReadPart(path, nil) }
+
+// ReadPart is Read for a tool that needs only some events. choose gets the summary, and returns their filter, or nil for all.
+// The events that findings name stay too.
+func ReadPart(path string, choose func(*record.Summary) record.Filter) (*record.Record, error) {
 	info, err := os.Stat(path)
-	var data []byte
+	var file *os.File
 	switch {
 	case err != nil:
 	case !info.Mode().IsRegular():
@@ -86,78 +91,92 @@ func Read(path string) (*record.Record, error) {
 	case info.Size() > maxBytes:
 		err = errors.New("not a record: it has more than 1 GiB")
 	default:
-		data, err = os.ReadFile(path)
-	}
-	if p := (*fs.PathError)(nil); errors.As(err, &p) {
-		err = p.Err
+		file, err = os.Open(path)
 	}
 	if err != nil {
-		return nil, &scenarios.FileError{File: path, Problem: err.Error()}
+		return nil, fileError(path, err)
 	}
-	return Parse(path, data)
+	defer file.Close()
+	return (&parser{name: path, size: info.Size(), choose: choose}).parse(file)
+}
+
+func fileError(name string, err error) error {
+	if reason, hasPath := errors.AsType[*fs.PathError](err); hasPath {
+		err = reason.Err
+	}
+	return &scenarios.FileError{File: name, Problem: err.Error()}
 }
 
 // Parse is Read for the content of a file. Tools can rely on the result: numbers and times of events
 // ascend, a cause comes before its effect, steps lie within the run, and findings point at events.
 func Parse(name string, data []byte) (*record.Record, error) {
-	if bytes.HasPrefix(data, []byte("\x1f\x8b")) {
-		return nil, &scenarios.FileError{File: name, Problem: "the file is compressed with gzip: unpack it"}
-	}
-	for len(data) > 0 && data[len(data)-1] >= utf8.RuneSelf { // a cut may go through a character
-		data = data[:len(data)-1]
-	}
-	text, err := scenarios.DecodeText(name, data)
-	if err != nil {
-		return nil, err
-	}
-	var p parser
-	number := 0
-	for line := range strings.Lines(text) {
-		if number++; strings.TrimSpace(line) == "" {
-			continue
-		}
-		if err := p.read(line); err != nil {
-			return nil, &scenarios.FileError{File: name, Line: number, Problem: sim.Printable(err.Error())}
-		}
-	}
-	if err := p.end(); err != nil {
-		return nil, &scenarios.FileError{File: name, Line: number, Problem: err.Error()}
-	}
-	return p.record, nil
+	return (&parser{name: name, size: int64(len(data))}).parse(bytes.NewReader(data))
 }
 
 // parser reads a record line by line.
 type parser struct {
+	name   string
+	size   int64 // of the file
+	choose func(*record.Summary) record.Filter
+
 	record *record.Record // nil before the first line
-	events int            // that the file must have
-	step   uint64         // the newest one
+	filter record.Filter
+	reader eventReader
+	event  record.Event // the newest one
+	events int          // that the file must have
+	seen   int          // of them
+	step   uint64       // the newest one
 }
 
-func (p *parser) read(line string) error {
+func (p *parser) parse(file io.Reader) (*record.Record, error) {
+	p.reader.seed = maphash.MakeSeed()
+	var mistake error // the first one; a later byte that is not text explains more
+	number := 0
+	for line, err := range textLines(p.name, file) {
+		if err != nil {
+			return nil, err
+		}
+		if number++; mistake != nil || len(bytes.TrimSpace(line)) == 0 {
+			continue
+		}
+		if err := p.read(line); err != nil {
+			mistake = &scenarios.FileError{File: p.name, Line: number, Problem: sim.Printable(err.Error())}
+		}
+	}
+	if mistake != nil {
+		return nil, mistake
+	}
+	if err := p.end(); err != nil {
+		return nil, &scenarios.FileError{File: p.name, Line: number, Problem: err.Error()}
+	}
+	return p.record, nil
+}
+
+func (p *parser) read(line []byte) error {
 	if p.record == nil {
-		return p.readHeader(line)
+		return p.readHeader(string(line))
 	}
-	var s event
-	if err := decode(line, &s); err != nil {
-		return err
-	}
-	r := p.record
-	last := record.Event{}
-	if n := len(r.Events); n > 0 {
-		last = r.Events[n-1]
+	r, e, last := p.record, &p.event, p.event
+	if !p.reader.read(line, e) {
+		var s event
+		if err := decode(string(line), &s); err != nil {
+			return err
+		}
+		*e = s.event()
 	}
 	switch {
-	case len(r.Events) == p.events:
+	case p.seen == p.events:
 		return fmt.Errorf("the record has more than the %d events that its first line announces: a file holds one record", p.events)
-	case s.Kind == "" || s.Number <= last.Number || s.At < last.At:
+	case e.Kind == "" || e.Number <= last.Number || e.At < last.At:
 		return errors.New("an event needs a kind, a higher number n than the one before it, and no earlier time")
-	case s.Cause >= s.Number:
+	case e.Cause >= e.Number:
 		return errors.New("the cause of an event must be an earlier event")
-	case s.Step > r.Steps || s.Step != 0 && s.Step < p.step:
+	case e.Step > r.Steps || e.Step != 0 && e.Step < p.step:
 		return fmt.Errorf("the step of this event must be 0, or from %d to %d", p.step, r.Steps)
 	}
-	p.step = max(p.step, s.Step)
-	r.Events = append(r.Events, s.event())
+	p.seen++
+	p.step = max(p.step, e.Step)
+	r.Sift(e, p.filter)
 	return nil
 }
 
@@ -179,19 +198,45 @@ func (p *parser) readHeader(line string) error {
 	}
 	s, err := h.summary()
 	p.record, p.events = &record.Record{Summary: s}, h.Events
+	if err == nil {
+		p.chooseEvents()
+	}
 	return err
 }
+
+// chooseEvents sets the filter, or makes room for all events.
+func (p *parser) chooseEvents() {
+	var wanted record.Filter
+	if p.choose != nil {
+		wanted = p.choose(&p.record.Summary)
+	}
+	if wanted == nil {
+		const shortLine = 64 // the first line of a corrupted file can announce any number
+		p.record.Events = slices.Grow(p.record.Events, min(p.events, int(p.size/shortLine)))
+		return
+	}
+	named := make(map[uint64]bool)
+	for _, f := range p.record.Findings {
+		for _, n := range eventsOf(&f) {
+			named[n] = true
+		}
+	}
+	p.filter = func(e *record.Event) bool { return wanted(e) || named[e.Number] }
+}
+
+// eventsOf returns the numbers of the events that a finding names.
+func eventsOf(f *record.Finding) []uint64 { return append(slices.Clip(f.Contradicts), f.Shows) }
 
 func (p *parser) end() error {
 	r := p.record
 	switch {
 	case r == nil:
 		return errors.New("the file is empty, and no record: " + howToMake)
-	case len(r.Events) != p.events:
-		return fmt.Errorf("the record is cut: it has %d of %d events; copy or export it again", len(r.Events), p.events)
+	case p.seen != p.events:
+		return fmt.Errorf("the record is cut: it has %d of %d events; copy or export it again", p.seen, p.events)
 	}
 	for _, f := range r.Findings {
-		for _, n := range append(f.Contradicts[:len(f.Contradicts):len(f.Contradicts)], f.Shows) {
+		for _, n := range eventsOf(&f) {
 			if r.Event(n) == nil {
 				return fmt.Errorf("the record is corrupted: a finding names event %d, which it lacks; export it again", n)
 			}

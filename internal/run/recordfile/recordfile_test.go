@@ -3,10 +3,12 @@ package recordfile
 import (
 	"bytes"
 	"errors"
+	"hash/maphash"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"unicode/utf16"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -52,6 +54,14 @@ func written(t testing.TB) string {
 	return b.String()
 }
 
+func inUTF16(text string) string {
+	var saved []byte
+	for _, unit := range utf16.Encode([]rune("\ufeff" + text)) {
+		saved = append(saved, byte(unit), byte(unit>>8))
+	}
+	return string(saved)
+}
+
 // A stored record opens in every later version, also after an editor or a checkout has saved it.
 func TestRecordsOpen(t *testing.T) {
 	stored, err := os.ReadFile("testdata/version1.record")
@@ -62,6 +72,7 @@ func TestRecordsOpen(t *testing.T) {
 	for name, text := range map[string]string{
 		"version 1": string(stored), "new": text, "Windows": "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"),
 		"no last line end": strings.TrimSpace(text), "blanks": "\n " + strings.ReplaceAll(text, "\n", " \n\n"),
+		"old Mac": strings.ReplaceAll(text, "\n", "\r"), "UTF-16": inUTF16(text),
 		"a later field": strings.ReplaceAll(text, `"at":`, `"later":[1],"at":`),
 	} {
 		path := filepath.Join(t.TempDir(), "any name")
@@ -94,6 +105,8 @@ func TestBadFilesGetOneLine(t *testing.T) {
 		{`{"index":0,"type":"invoke"}`, "x:1: not a record of a run: export --record"},
 		{"\x1f\x8b\x08", "gzip"},
 		{"{\x00", "save the file as UTF-8"},
+		{"no record\n\n\xe4\n", "x:3: byte 0xe4 is not UTF-8"},
+		{with(`"events":2`, `"events":99999999`), "it has 2 of 99999999 events"},
 		{text + text, "x:4: the record has more than the 2 events"},
 		{with(marker+":1", marker+":2"), "has version 2"},
 		{with(`"steps":2`, `"steps":99999999999`), "at most"},
@@ -136,5 +149,54 @@ func TestFieldsMayHaveAnyOrder(t *testing.T) {
 	}
 	if _, err := Read(path); err != nil || !Is(path) {
 		t.Errorf("is a record: %v; error: %v", Is(path), err)
+	}
+}
+
+// The quick reader of events either gives up on a line, or finds what package json finds.
+func TestBothReadersAgree(t *testing.T) {
+	line := strings.Split(written(t), "\n")[2]
+	reader := eventReader{seed: maphash.MakeSeed()}
+	var got record.Event
+	if !reader.read([]byte(line), &got) {
+		t.Errorf("the quick reader gives up on %s", line)
+	}
+	for at := range len(line) {
+		for _, odd := range []string{"", " ", "-", "0", ".5", "e1", ",", `"`, `\`, `\n`, `\ud800`, "\u202e", "\x7f", "[", "{", "}", "null", `"n":9,`, "9999999999999999999"} {
+			for _, changed := range []string{line[:at] + odd + line[at:], line[:at] + odd + line[at+1:]} {
+				if !reader.read([]byte(changed), &got) {
+					continue
+				}
+				var want event
+				if err := decode(changed, &want); err != nil || !cmp.Equal(got, want.event()) {
+					t.Fatalf("%s\ngives %+v, want %+v, %v", changed, got, want.event(), err)
+				}
+			}
+		}
+	}
+}
+
+func TestWrittenEventsAreJSON(t *testing.T) {
+	e := record.Event{Number: 1, Kind: "a>b", Text: "\"\\\x00é\xff", Values: []record.Value{{Name: "none", Is: []int64(nil)}, {Name: "empty", Is: []string{}}, {Name: "low", Is: int64(-1)}}}
+	const want = `{"n":1,"at":0,"kind":"a>b","values":{"none":null,"empty":[],"low":-1},"text":"\"\\\u0000é` + "\ufffd\"}\n"
+	if got := string(appendEvent(nil, &e)); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+// A filter gets every event. Those that a finding names stay all the same.
+func TestReadPart(t *testing.T) {
+	r := sample()
+	r.Findings[0].Contradicts = nil
+	var file bytes.Buffer
+	path := filepath.Join(t.TempDir(), "part.record")
+	if err := errors.Join(Write(&file, r), os.WriteFile(path, file.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	seen := 0
+	got, err := ReadPart(path, func(*record.Summary) record.Filter {
+		return func(*record.Event) bool { seen++; return false }
+	})
+	if err != nil || seen != 2 || !cmp.Equal(got.Events, r.Events[1:]) {
+		t.Errorf("the filter has seen %d events: %+v, %v", seen, got, err)
 	}
 }
