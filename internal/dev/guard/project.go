@@ -195,7 +195,7 @@ var table = []room{
 		"internal/tools/mutants", "internal/tools/mutants/combine", "internal/tools/mutants/probe", "internal/tools/mutants/results",
 	}},
 	{name: "internal/tools/export internal/report/bugreport", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/campaign", "internal/tools/explain"}},
-	{name: "internal/tools/view/guest", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/explain", "internal/tools/campaign"}},
+	{name: "internal/tools/view/guest", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/explain", "internal/tools/campaign", "internal/run/recordfile"}},
 	{name: "internal/tools/view", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/view/guest"}},
 	{name: "scenarios/simtest", floor: 6, below: 6, imports: []string{"internal/tools/campaign", "internal/tools/shrink", "internal/run/further"}},
 

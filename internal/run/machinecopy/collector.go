@@ -6,9 +6,9 @@ package machinecopy
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
@@ -33,6 +33,9 @@ type Collector struct {
 	machines  func() []Machine
 	lastEvent uint64
 	texts     map[uint64]string // by the number of an event; see SetText
+
+	last                     record.Event // the number and the time of the newest event that keeps has seen
+	hasCommands, hasMessages bool
 }
 
 type snapshot struct {
@@ -44,12 +47,25 @@ type snapshot struct {
 // NewCollector returns a collector for one run.
 func NewCollector(moments ...Moment) *Collector {
 	c := &Collector{texts: map[uint64]string{}}
-	c.Events = &record.Writer{Limit: math.MaxInt, Observer: c, NoBuild: true, Stream: func(e *record.Event) { c.lastEvent = e.Number }}
+	c.Events = &record.Writer{Filter: c.keeps, Observer: c, NoBuild: true, Stream: func(e *record.Event) { c.lastEvent = e.Number }}
 	byTime := func(a, b Moment) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Last(), b.Last())) }
 	for _, m := range slices.Compact(slices.SortedFunc(slices.Values(moments), byTime)) {
 		c.snapshots = append(c.snapshots, snapshot{Moment: m, ended: map[string]uint64{}})
 	}
 	return c
+}
+
+// keeps is the filter of the events. A folder needs only their texts, but a bug report needs them all. Only a run with
+// command lines gets a report, and a program starts before it sends a message.
+func (c *Collector) keeps(e *record.Event) bool {
+	c.last = record.Event{Number: e.Number, At: e.At}
+	c.hasCommands = c.hasCommands || e.Kind == kind.Command
+	c.hasMessages = c.hasMessages || e.Kind == kind.Sent
+	if c.hasCommands || !c.hasMessages {
+		return true
+	}
+	e.Values = nil
+	return e.Text != "" || e.Kind == kind.Log || c.texts[e.Number] != ""
 }
 
 // Of returns the collector of a run, or nil. events may be nil.

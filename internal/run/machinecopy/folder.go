@@ -109,7 +109,7 @@ func (c *Collector) linesUntil(s snapshot, r *record.Record) map[string][]byte {
 		return texts
 	}
 	last := r.Events[len(r.Events)-1]
-	timeWidth, numberWidth := len(seconds(last.At)), len(fmt.Sprint(last.Number))
+	timeWidth, numberWidth := len(seconds(max(last.At, c.last.At))), len(fmt.Sprint(max(last.Number, c.last.Number)))
 	for i := range r.Events {
 		e := &r.Events[i]
 		text, name := cmp.Or(c.texts[e.Number], e.Text), fileOf(e)

@@ -2,8 +2,10 @@ package campaign
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -23,11 +25,25 @@ var ErrDiffers = errors.New("it exists and has different content")
 // set. A symbolic link stays, and its target gets the content. A device or a pipe gets the content
 // whether force is set or not.
 func WriteFile(path string, data []byte, force bool) error {
+	if force {
+		return ReplaceFile(path, realfile.Content(data))
+	}
+	return writeFile(path, realfile.Content(data), func(draft, path string) error { return addUnlessDiffers(draft, path, data) })
+}
+
+// ReplaceFile is WriteFile with force, for a content that is too large to keep in memory.
+func ReplaceFile(path string, write func(io.Writer) error) error {
+	return writeFile(path, write, os.Rename)
+}
+
+func writeFile(path string, write func(io.Writer) error, name func(draft, path string) error) error {
 	var err error
 	if info, there := os.Stat(path); there == nil && !info.Mode().IsRegular() && !info.IsDir() {
-		err = os.WriteFile(path, data, 0o644)
+		err = writeDevice(path, write)
+	} else if target, unlinked := filepath.EvalSymlinks(path); unlinked == nil {
+		err = realfile.Publish(target, write, name)
 	} else {
-		err = writeFile(path, data, force)
+		err = realfile.Publish(path, write, name)
 	}
 	if errno := syscall.Errno(0); errors.As(err, &errno) {
 		return &fs.PathError{Op: "write", Path: path, Err: errno} // without the temporary name
@@ -35,14 +51,12 @@ func WriteFile(path string, data []byte, force bool) error {
 	return err
 }
 
-func writeFile(path string, data []byte, force bool) error {
-	if target, err := filepath.EvalSymlinks(path); err == nil {
-		path = target
+func writeDevice(path string, write func(io.Writer) error) error {
+	device, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
 	}
-	if force {
-		return realfile.Replace(path, data)
-	}
-	return realfile.Publish(path, realfile.Content(data), func(draft, path string) error { return addUnlessDiffers(draft, path, data) })
+	return cmp.Or(write(device), device.Close())
 }
 
 func addUnlessDiffers(draft, path string, data []byte) error {

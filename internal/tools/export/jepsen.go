@@ -25,11 +25,12 @@ var ErrNoAccounts = errors.New("the application does not keep what its clients a
 // number of clients, and so on.
 //
 // Reads that may return old values are left out: the checkers of Jepsen would call them wrong.
+// The history needs no moments, only the times of the steps.
 func Jepsen(w io.Writer, r *explain.Recording) error {
 	if r.Accounts == nil {
 		return ErrNoAccounts
 	}
-	out := bufio.NewWriter(w)
+	out := bufio.NewWriterSize(w, blockSize)
 	for i, e := range events(r) {
 		fmt.Fprintf(out, "{:index %d, :time %d, :process %d, :type :%s, :f :%s, :value ", i, e.at, e.process, e.kind, keyword(e.account.Verb))
 		value := e.account.Asked
@@ -63,7 +64,6 @@ type event struct {
 }
 
 func events(r *explain.Recording) (all []event) {
-	times := timesOf(r)
 	clients := uint64(1)
 	accounts := asTransactions(r.Accounts)
 	for i := range accounts {
@@ -72,14 +72,14 @@ func events(r *explain.Recording) (all []event) {
 		if a.Weak {
 			continue
 		}
-		all = append(all, event{account: a, kind: "invoke", at: times[a.Begun], order: a.Call})
+		all = append(all, event{account: a, kind: "invoke", at: r.Times.Of(a.Begun), order: a.Call})
 		switch {
 		case a.Return == 0:
 			all = append(all, event{account: a, kind: "info", at: r.Result.Virtual, order: checker.NoReturn})
 		case a.Refused || a.Failed:
-			all = append(all, event{account: a, kind: "fail", at: times[a.Ended], order: a.Return})
+			all = append(all, event{account: a, kind: "fail", at: r.Times.Of(a.Ended), order: a.Return})
 		default:
-			all = append(all, event{account: a, kind: "ok", at: times[a.Ended], order: a.Return})
+			all = append(all, event{account: a, kind: "ok", at: r.Times.Of(a.Ended), order: a.Return})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b event) int { return cmp.Compare(a.order, b.order) })
@@ -116,6 +116,8 @@ func keyword(text string) string {
 	return text
 }
 
+var ednEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
+
 // appendEDN appends a value. Lists become vectors. Values of other types become texts.
 func appendEDN(dst []byte, value any) []byte {
 	switch v := value.(type) {
@@ -137,6 +139,6 @@ func appendEDN(dst []byte, value any) []byte {
 	case []byte:
 		value = string(v)
 	}
-	text := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(sim.Printable(fmt.Sprintf("%+v", value)))
+	text := ednEscapes.Replace(sim.Printable(fmt.Sprintf("%+v", value)))
 	return append(append(append(dst, '"'), text...), '"')
 }

@@ -3,43 +3,16 @@ package export
 import (
 	"bufio"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/explain"
 	"raftsim/sim"
-)
-
-// traceEvent is an event of the trace format of Chrome, which Perfetto reads too. Times are
-// microseconds.
-type traceEvent struct {
-	Name      string         `json:"name"`
-	Category  string         `json:"cat,omitempty"`
-	Phase     string         `json:"ph"`
-	Time      json.Number    `json:"ts"`
-	Duration  json.Number    `json:"dur,omitempty"`
-	Process   int            `json:"pid"`
-	Thread    int            `json:"tid"`
-	ID        string         `json:"id,omitempty"`
-	Scope     string         `json:"s,omitempty"`  // of an instant: g for the whole trace, t for a thread
-	Bind      string         `json:"bp,omitempty"` // e: an arrow ends at the step around it
-	Arguments map[string]any `json:"args,omitempty"`
-}
-
-// Phases of events.
-const (
-	phaseMetadata = "M"
-	phaseSlice    = "X"
-	phaseInstant  = "i"
-	phaseSend     = "s"
-	phaseReceive  = "f"
-	phaseBegin    = "b" // of a disturbance: several may overlap
-	phaseEnd      = "e"
 )
 
 // stepTime is how long a step takes in the trace. In virtual time it takes none, but a viewer ties an
@@ -49,7 +22,7 @@ const stepTime = sim.Time(1000)
 // Perfetto writes a trace for Perfetto and chrome://tracing. Each process of the run has its steps,
 // servers also have their states, and clients their operations. Arrows are messages.
 func Perfetto(w io.Writer, r *explain.Recording) error {
-	t := trace{w: bufio.NewWriter(w), end: r.Result.Virtual, pids: make(map[string]int), tids: make(map[string]int)}
+	t := trace{w: bufio.NewWriterSize(w, blockSize), end: r.Result.Virtual, pids: make(map[string]int), tids: make(map[[2]string]int)}
 	t.w.WriteString(`{"displayTimeUnit":"ms","traceEvents":[`)
 	t.thread(faults, faults) // first in the picture
 	t.states(r.States)
@@ -57,9 +30,6 @@ func Perfetto(w io.Writer, r *explain.Recording) error {
 	t.steps(r)
 	t.disturbances(r)
 	t.w.WriteString("\n]}\n")
-	if t.err != nil {
-		return t.err
-	}
 	return t.w.Flush()
 }
 
@@ -67,21 +37,19 @@ func Perfetto(w io.Writer, r *explain.Recording) error {
 const faults = "faults"
 
 type trace struct {
-	w          *bufio.Writer
-	err        error
-	events     int
-	end        sim.Time
-	pids, tids map[string]int // by name; for lookups only
+	w      *bufio.Writer
+	events int
+	end    sim.Time
+	pids   map[string]int    // by name; for lookups only
+	tids   map[[2]string]int // by the names of the process and the row
 }
 
 func (t *trace) add(e traceEvent) {
-	text, err := json.Marshal(&e)
-	t.err = cmp.Or(t.err, err)
 	if t.events++; t.events > 1 {
 		t.w.WriteByte(',')
 	}
 	t.w.WriteByte('\n')
-	t.w.Write(text) // an error comes again with Flush
+	t.w.Write(e.appendTo(t.w.AvailableBuffer())) // an error comes again with Flush
 }
 
 // thread returns a row of a process. It names both when it sees them first.
@@ -89,23 +57,21 @@ func (t *trace) thread(process, row string) (pid, tid int) {
 	if pid = t.pids[process]; pid == 0 {
 		pid = len(t.pids) + 1
 		t.pids[process] = pid
-		t.add(traceEvent{Name: "process_name", Phase: phaseMetadata, Time: "0", Process: pid, Arguments: map[string]any{"name": process}})
-		t.add(traceEvent{Name: "process_sort_index", Phase: phaseMetadata, Time: "0", Process: pid, Arguments: map[string]any{"sort_index": pid}})
+		t.add(traceEvent{Name: "process_name", Phase: phaseMetadata, Process: pid, Arguments: arguments{textual("name", process)}})
+		t.add(traceEvent{Name: "process_sort_index", Phase: phaseMetadata, Process: pid, Arguments: arguments{numeric("sort_index", uint64(pid))}})
 	}
-	if tid = t.tids[process+" "+row]; tid == 0 {
+	if tid = t.tids[[2]string{process, row}]; tid == 0 {
 		tid = len(t.tids) + 1
-		t.tids[process+" "+row] = tid
-		t.add(traceEvent{Name: "thread_name", Phase: phaseMetadata, Time: "0", Process: pid, Thread: tid, Arguments: map[string]any{"name": row}})
-		t.add(traceEvent{Name: "thread_sort_index", Phase: phaseMetadata, Time: "0", Process: pid, Thread: tid, Arguments: map[string]any{"sort_index": tid}})
+		t.tids[[2]string{process, row}] = tid
+		t.add(traceEvent{Name: "thread_name", Phase: phaseMetadata, Process: pid, Thread: tid, Arguments: arguments{textual("name", row)}})
+		t.add(traceEvent{Name: "thread_sort_index", Phase: phaseMetadata, Process: pid, Thread: tid, Arguments: arguments{numeric("sort_index", uint64(tid))}})
 	}
 	return pid, tid
 }
 
-func micros(at sim.Time) json.Number { return json.Number(fmt.Sprintf("%d.%03d", at/1000, at%1000)) }
-
-func (t *trace) slice(process, row, category, name string, from, to sim.Time, arguments map[string]any) {
+func (t *trace) slice(process, row, category, name string, from, to sim.Time, details arguments) {
 	pid, tid := t.thread(process, row)
-	t.add(traceEvent{Name: name, Category: category, Phase: phaseSlice, Time: micros(from), Duration: micros(to - from), Process: pid, Thread: tid, Arguments: arguments})
+	t.add(traceEvent{Name: name, Category: category, Phase: phaseSlice, Time: from, Duration: to - from, Process: pid, Thread: tid, Arguments: details})
 }
 
 // states writes how long each server was in which state.
@@ -137,24 +103,23 @@ func (t *trace) state(s *explain.State, until sim.Time) {
 // operations writes the operations of clients. Those that overlap are in different rows. An operation
 // without an answer ends when its client begins the next one.
 func (t *trace) operations(r *explain.Recording) {
-	times := timesOf(r)
 	ends := make(map[string]sim.Time) // of the last operation in a row; for lookups only
 	for i := range r.Accounts {
 		a := &r.Accounts[i]
-		client, from, to := fmt.Sprintf("c%d", a.Client), times[a.Begun], t.end
-		arguments := map[string]any{"operation": fmt.Sprintf("c%d#%d", a.Client, a.Seq)}
+		client, from, to := fmt.Sprintf("c%d", a.Client), r.Times.Of(a.Begun), t.end
+		details := arguments{textual("operation", fmt.Sprintf("c%d#%d", a.Client, a.Seq))}
 		if a.Return != 0 {
-			to = times[a.Ended]
-			arguments["answer"] = answerText(a)
+			to = r.Times.Of(a.Ended)
+			details = append(details, textual("answer", answerText(a)))
 		} else if next := slices.IndexFunc(r.Accounts[i+1:], func(b checker.Account) bool { return b.Client == a.Client }); next >= 0 {
-			to = times[r.Accounts[i+1+next].Begun]
+			to = r.Times.Of(r.Accounts[i+1+next].Begun)
 		}
 		row := "operations"
 		for n := 2; ends[client+row] > from; n++ {
 			row = fmt.Sprintf("operations %d", n)
 		}
 		ends[client+row] = to
-		t.slice(client, row, "operation", strings.TrimSpace(a.Verb+" "+text(a.Asked)), from, to, arguments)
+		t.slice(client, row, "operation", strings.TrimSpace(a.Verb+" "+text(a.Asked)), from, to, details)
 	}
 }
 
@@ -189,21 +154,6 @@ func answerText(a *checker.Account) string {
 	return text(a.Answer)
 }
 
-// timesOf returns the time of each step by its number. A step that a long record leaves out gets the
-// time of the one before it.
-func timesOf(r *explain.Recording) []sim.Time {
-	times := make([]sim.Time, r.Result.Steps+1)
-	for i := range r.Moments {
-		if m := &r.Moments[i]; m.Step != 0 {
-			times[m.Step] = m.At
-		}
-	}
-	for i := 1; i < len(times); i++ {
-		times[i] = max(times[i], times[i-1])
-	}
-	return times
-}
-
 // steps writes the steps of processes, and an arrow for each message. A step is drawn after the
 // previous step of its process, and after the step that sent its message. So it can begin later than
 // its virtual time, and no two steps of a process share a time. Arrows end in the middle of a step.
@@ -214,8 +164,9 @@ func (t *trace) steps(r *explain.Recording) {
 	}
 	free := make(map[string]sim.Time) // the end of the last step of a process; for lookups only
 	byStep := make([]drawn, r.Result.Steps+1)
+	var details arguments
 	arrowEnd := func(e traceEvent, at drawn) {
-		e.Name, e.Category, e.Time = "message", "message", micros(at.from+stepTime/2)
+		e.Name, e.Category, e.Time = "message", "message", at.from+stepTime/2
 		e.Process, e.Thread = t.thread(at.process, "steps")
 		t.add(e)
 	}
@@ -229,21 +180,22 @@ func (t *trace) steps(r *explain.Recording) {
 			step.from = max(step.from, sender.from+stepTime)
 		}
 		free[m.Proc] = step.from + stepTime
-		name, arguments := m.Told, map[string]any{}
-		name = cmp.Or(name, m.Line)
+		details = details[:0]
 		if m.Step != 0 {
 			byStep[m.Step] = step
-			if arguments["step"] = m.Step; m.Told != "" {
-				arguments["event"] = m.Line
+			if m.Told != "" {
+				details = append(details, textual("event", m.Line))
 			}
+			details = append(details, numeric("step", m.Step))
 		}
 		if step.from != m.At {
-			arguments["virtual time in µs"] = micros(m.At)
+			details = append(details, argument{name: "virtual time in µs", number: string(appendMicros(nil, m.At))})
 		}
-		t.slice(m.Proc, "steps", "step", name, step.from, step.from+stepTime, arguments)
+		t.slice(m.Proc, "steps", "step", cmp.Or(m.Told, m.Line), step.from, step.from+stepTime, details)
 		if sender.process != "" {
-			arrowEnd(traceEvent{Phase: phaseSend, ID: fmt.Sprint(m.Step)}, sender)
-			arrowEnd(traceEvent{Phase: phaseReceive, Bind: "e", ID: fmt.Sprint(m.Step)}, step)
+			id := strconv.FormatUint(m.Step, 10)
+			arrowEnd(traceEvent{Phase: phaseSend, ID: id}, sender)
+			arrowEnd(traceEvent{Phase: phaseReceive, Bind: "e", ID: id}, step)
 		}
 	}
 }
@@ -254,14 +206,14 @@ func (t *trace) disturbances(r *explain.Recording) {
 	for i := range r.Moments {
 		m := &r.Moments[i]
 		if m.Step == 0 && m.Proc == "" {
-			e := traceEvent{Name: m.Told, Category: "fault", Phase: phaseInstant, Scope: "t", Time: micros(m.At), Process: pid, Thread: tid, Arguments: map[string]any{"line": m.Line}}
+			e := traceEvent{Name: m.Told, Category: "fault", Phase: phaseInstant, Scope: "t", Time: m.At, Process: pid, Thread: tid, Arguments: arguments{textual("line", m.Line)}}
 			if m.Line == "" { // the faults end, or the run
 				e.Category, e.Arguments = "run", nil
 			}
 			if m.For > 0 {
 				e.Phase, e.Scope, e.ID = phaseBegin, "", fmt.Sprint(i)
 				t.add(e)
-				e.Phase, e.Time, e.Arguments = phaseEnd, micros(m.At+m.For), nil
+				e.Phase, e.Time, e.Arguments = phaseEnd, m.At+m.For, nil
 			}
 			t.add(e)
 		}
@@ -279,7 +231,7 @@ func (t *trace) disturbances(r *explain.Recording) {
 func (t *trace) violation(v *checker.Violation, at sim.Time) {
 	pid, tid := t.thread(faults, faults)
 	t.add(traceEvent{
-		Name: v.Signature(), Category: "violation", Phase: phaseInstant, Scope: "g", Time: micros(at), Process: pid, Thread: tid,
-		Arguments: map[string]any{"violation": campaign.ViolationLine(*v)},
+		Name: v.Signature(), Category: "violation", Phase: phaseInstant, Scope: "g", Time: at, Process: pid, Thread: tid,
+		Arguments: arguments{textual("violation", campaign.ViolationLine(*v))},
 	})
 }

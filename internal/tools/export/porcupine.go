@@ -58,6 +58,15 @@ func Porcupine(w io.Writer, rec *record.Record, own checker.Model) error {
 	return ErrLinearizable
 }
 
+// ForPorcupine is the record.Filter for the events that Porcupine needs.
+func ForPorcupine(e *record.Event) bool {
+	switch e.Kind {
+	case kind.Invoked, kind.Completed, kind.Fault, kind.Held, kind.Released, kind.SetupStep:
+		return true
+	}
+	return false
+}
+
 // history is what Porcupine needs to find a violation. The operations of its model have an *Account as Metadata.
 type history struct {
 	model      porcupine.Model

@@ -7,7 +7,6 @@ import (
 	"io"
 	"slices"
 	"strconv"
-	"strings"
 
 	"raftsim/internal/tools/explain"
 	"raftsim/sim"
@@ -29,7 +28,7 @@ const shivizHead = `(?<event>.*)\n(?<host>\S*) (?<clock>{.*})` + "\n\n"
 // tell are in the log. An event that the clocks of others know through a step without a line is
 // ordered all the same.
 func ShiViz(w io.Writer, r *explain.Recording) error {
-	l := shivizLog{w: bufio.NewWriter(w), clocks: make(map[string]clock)}
+	l := shivizLog{w: bufio.NewWriterSize(w, blockSize), clocks: make(map[string]clock)}
 	l.w.WriteString(shivizHead)
 	after := make([]clock, r.Result.Steps+1) // the clock of the process after each step
 	for i := range r.Moments {
@@ -78,11 +77,14 @@ func (l *shivizLog) event(m *explain.Moment, host, text string) {
 	case m.Line != "":
 		when = "!" // a disturbance
 	}
-	fmt.Fprintf(l.w, "%s %s %s\n%s {", seconds(m.At), when, sim.Printable(text), host)
+	b := fmt.Appendf(l.w.AvailableBuffer(), "%s %s %s\n%s {", seconds(m.At), when, sim.Printable(text), host)
 	for i, t := range c {
-		fmt.Fprintf(l.w, "%s%s:%d", strings.Repeat(",", min(i, 1)), strconv.Quote(t.host), t.events)
+		if i > 0 {
+			b = append(b, ',')
+		}
+		b = strconv.AppendInt(append(appendText(b, t.host), ':'), int64(t.events), 10)
 	}
-	l.w.WriteString("}\n") // an error comes again with Flush
+	l.w.Write(append(b, "}\n"...)) // an error comes again with Flush
 }
 
 // clock is a vector clock: how many events of each process are known. It never changes.
@@ -109,14 +111,19 @@ func (c clock) ticked(host string) clock {
 
 // merged returns a clock that knows what both know.
 func (c clock) merged(other clock) clock {
-	all := c
+	all, isCopy := c, false
 	for _, t := range other {
-		switch i := all.find(t.host); {
-		case i < 0:
-			all = append(slices.Clip(all), t)
-		case all[i].events < t.events:
-			all = slices.Clone(all)
-			all[i].events = t.events
+		i := all.find(t.host)
+		if i >= 0 && all[i].events >= t.events {
+			continue
+		}
+		if !isCopy {
+			all, isCopy = slices.Clone(c), true
+		}
+		if i < 0 {
+			all = append(all, t)
+		} else {
+			all[i] = t
 		}
 	}
 	return all

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"raftsim/internal/tools/view/guest"
+	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 )
 
@@ -28,6 +29,26 @@ type Page struct {
 	Record *record.Record `json:"-"`
 	// Missing says why a page without a program cannot run a changed case.
 	Missing string `json:"missing"`
+
+	played *packer // has the messages of Record, which then may lack its events; nil if HTML must play it
+}
+
+// Of returns the page that plays a record. missing says why it cannot run a changed case.
+func Of(rec *record.Record, missing string) *Page {
+	title := rec.Scenario + " seed " + scenarios.FormatSeed(rec.Seed)
+	return &Page{Title: title, Digest: scenarios.FormatDigest(rec.Digest), Record: rec, Missing: missing}
+}
+
+// OfFile returns the page that plays a saved record.
+func OfFile(path string) (*Page, error) {
+	played := newPacker()
+	rec, err := guest.PlayFile(path, played.add)
+	if err != nil {
+		return nil, err
+	}
+	p := Of(rec, "the page plays a saved record")
+	p.played = played
+	return p, nil
 }
 
 //go:embed page
@@ -60,7 +81,12 @@ func (p *Page) HTML(program *Program) ([]byte, error) {
 		if p.Record == nil {
 			return nil, errors.New("a page needs a program or a record")
 		}
-		program, saved = new(Program), packedMessages(p.Record)
+		played := p.played
+		if played == nil {
+			played = newPacker()
+			guest.Play(p.Record, played.add)
+		}
+		program, saved = new(Program), played.finish()
 	}
 	start, err := json.Marshal(first) // it escapes <, so no text can end the script element
 	if err != nil {
@@ -89,13 +115,28 @@ func (p *Page) HTML(program *Program) ([]byte, error) {
 	return []byte(text), err
 }
 
-// packedMessages returns the messages that show a record, one in each line, compressed with gzip.
-func packedMessages(rec *record.Record) []byte {
-	var b bytes.Buffer
-	w := gzip.NewWriter(&b)
-	guest.Play(rec, func(message string) { w.Write([]byte(message + "\n")) }) // a buffer takes everything
-	w.Close()
-	return b.Bytes()
+// packer collects the messages that show a record, one in each line, and compresses them with gzip. Its buffer takes everything,
+// so it has no errors.
+type packer struct {
+	packed bytes.Buffer
+	gzip   *gzip.Writer
+	line   []byte
+}
+
+func newPacker() *packer {
+	p := new(packer)
+	p.gzip = gzip.NewWriter(&p.packed)
+	return p
+}
+
+func (p *packer) add(message string) {
+	p.line = append(append(p.line[:0], message...), '\n')
+	p.gzip.Write(p.line)
+}
+
+func (p *packer) finish() []byte {
+	p.gzip.Close()
+	return p.packed.Bytes()
 }
 
 // escaped returns a text as HTML. Package html would add its table of entities to the program in each page.

@@ -74,7 +74,7 @@ func (r *reel) add(e *record.Event) {
 		r.land(e.Cause, cmp.Or(e.Str("why"), "fault"), "", 0)
 	case kind.State:
 		r.states.event(e, changedValues(r.state[e.Proc], e.Values))
-		r.state[e.Proc] = e.Values
+		r.state[e.Proc] = append(r.state[e.Proc][:0], e.Values...)
 	default:
 		r.events.event(e, e.Values)
 		r.events.text(e.Kind)
@@ -125,17 +125,25 @@ func (r *reel) land(sent uint64, fate, content string, step uint64) {
 // changedValues returns the values of a state that differ from those before. A value that is gone is nil.
 func changedValues(before, now []record.Value) (changed []record.Value) {
 	old, next := record.Event{Values: before}, record.Event{Values: now}
-	for _, v := range now {
-		if !same(old.Value(v.Name), v.Is) {
+	for i, v := range now {
+		if !same(valueAt(&old, i, v.Name), v.Is) {
 			changed = append(changed, v)
 		}
 	}
-	for _, v := range before {
-		if next.Value(v.Name) == nil {
+	for i, v := range before {
+		if valueAt(&next, i, v.Name) == nil {
 			changed = append(changed, record.Value{Name: v.Name})
 		}
 	}
 	return changed
+}
+
+// valueAt is e.Value for a name that is probably at a certain position.
+func valueAt(e *record.Event, at int, name string) any {
+	if at < len(e.Values) && e.Values[at].Name == name {
+		return e.Values[at].Is
+	}
+	return e.Value(name)
 }
 
 func same(a, b any) bool {
@@ -175,15 +183,26 @@ func (r *reel) finish() {
 
 // replay sends all events of a record.
 func (r *reel) replay(rec *record.Record) {
-	failed := make(map[operation]bool) // older records say this only in their accounts
-	for _, a := range rec.Accounts {
-		failed[operation{fmt.Sprint("c", a.Client), int64(a.Seq)}] = a.Failed
-	}
-	for _, e := range rec.Events {
-		if e.Kind == kind.Abandoned && failed[operationOf(&e)] {
-			e.Values = append(slices.Clip(e.Values), record.Value{Name: "failed", Is: int64(1)})
-		}
-		r.add(&e)
+	add := r.adder(&rec.Summary)
+	for i := range rec.Events {
+		add(&rec.Events[i])
 	}
 	r.finish()
+}
+
+// adder returns add for the events of a run that is over.
+func (r *reel) adder(s *record.Summary) func(*record.Event) {
+	failed := make(map[operation]bool) // older records say this only in their accounts
+	for i := range s.Accounts {
+		if a := &s.Accounts[i]; a.Failed {
+			failed[operation{fmt.Sprint("c", a.Client), int64(a.Seq)}] = true
+		}
+	}
+	return func(e *record.Event) {
+		if e.Kind == kind.Abandoned && failed[operationOf(e)] {
+			e = new(*e)
+			e.Values = append(slices.Clip(e.Values), record.Value{Name: "failed", Is: int64(1)})
+		}
+		r.add(e)
+	}
 }

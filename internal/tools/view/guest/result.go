@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/run/recordfile"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/explain"
 	"raftsim/scenarios"
@@ -85,6 +86,32 @@ type WhyEvent struct {
 func Play(rec *record.Record, send func(message string)) {
 	newReel(0, send).replay(rec)
 	(&Guest{send: send}).conclude(0, rec, summary(rec))
+}
+
+// PlayFile is Play for the file of a record, which it returns. Only the explanation of a violation needs the events after they
+// were sent, so the record of another run has none.
+func PlayFile(path string, send func(message string)) (*record.Record, error) {
+	r := newReel(0, send)
+	rec, err := recordfile.ReadPart(path, func(s *record.Summary) record.Filter {
+		if len(s.Findings) > 0 {
+			return nil
+		}
+		add := r.adder(s)
+		return func(e *record.Event) bool {
+			add(e)
+			return false
+		}
+	})
+	switch {
+	case err != nil:
+		return nil, err
+	case len(rec.Findings) > 0:
+		r.replay(rec)
+	default:
+		r.finish()
+	}
+	(&Guest{send: send}).conclude(0, rec, summary(rec))
+	return rec, nil
 }
 
 // conclude sends the result of a run, after the explanation of the violation that names it.
