@@ -19,6 +19,7 @@ package casegen
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -62,7 +63,13 @@ func named(option string) bool {
 // runs are the last recorded runs: shrinking and fuzzing draw from few seeds again and again.
 var runs struct {
 	sync.Mutex
-	of map[run]*scenarios.Case
+	of map[run]*wholeCase
+}
+
+// wholeCase is the case of a seed with everything that happened in its run written down.
+type wholeCase struct {
+	explicit *scenarios.Case
+	passed   *scenarios.Result // of that run, until a test takes it; nil if it did not pass
 }
 
 type run struct {
@@ -79,7 +86,7 @@ func recorded(cat *scenarios.Catalogue, scenario string, seed uint64) (*scenario
 	defer runs.Unlock()
 	of := run{cat, scenario, seed}
 	if c := runs.of[of]; c != nil {
-		return c, nil
+		return c.explicit, nil
 	}
 	c, err := cat.Case(scenario, seed)
 	if err != nil {
@@ -90,8 +97,26 @@ func recorded(cat *scenarios.Catalogue, scenario string, seed uint64) (*scenario
 		return nil, fmt.Errorf("%s, seed %d: %w", scenario, seed, err)
 	}
 	if len(runs.of) >= runsKept || runs.of == nil {
-		runs.of = make(map[run]*scenarios.Case)
+		runs.of = make(map[run]*wholeCase)
 	}
-	runs.of[of] = cat.ExplicitOperations(c, res.Recorded)
-	return runs.of[of], nil
+	whole := &wholeCase{explicit: cat.ExplicitOperations(c, res.Recorded)}
+	if res.Verdict == scenarios.Pass {
+		whole.passed = res
+	}
+	runs.of[of] = whole
+	return whole.explicit, nil
+}
+
+// takePass returns the result of the run from which a case was drawn, if the case is that whole run and has passed. Otherwise
+// it returns nil. Each run counts for one test only.
+func takePass(cat *scenarios.Catalogue, c *scenarios.Case) *scenarios.Result {
+	runs.Lock()
+	defer runs.Unlock()
+	whole := runs.of[run{cat, c.Scenario, c.Seed}]
+	if whole == nil || whole.passed == nil || !reflect.DeepEqual(whole.explicit, c) {
+		return nil
+	}
+	res := whole.passed
+	whole.passed = nil
+	return res
 }

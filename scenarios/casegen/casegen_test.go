@@ -234,3 +234,40 @@ func TestRapidKeepsTheFinding(t *testing.T) {
 		t.Errorf("rapid must try the shortest window, and neither begin nor end with it: %v", windows)
 	}
 }
+
+// counted is a protocol that counts its runs.
+type counted struct {
+	scenarios.Protocol
+	runs *int
+}
+
+func (p counted) NewWorld() scenarios.World { return p }
+
+func (p counted) Run(*sim.Vocabulary, scenarios.Task) (*contract.Outcome, error) {
+	*p.runs++
+	return new(contract.Outcome), nil
+}
+
+func TestWholeRunIsMadeOnce(t *testing.T) {
+	register, _ := builtin(t).Lookup("register")
+	runs := 0
+	cat, err := scenarios.NewCatalogue(scenarios.Scenario{Name: "counted", Protocol: counted{register.Protocol, &runs}, Make: register.Make})
+	if err != nil {
+		t.Fatal(err)
+	}
+	whole, err := Bytes(cat, "counted", append([]byte{1, 0}, slices.Repeat([]byte{0xff}, 100)...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	changed := *whole
+	changed.Options.Run.Window += time.Second
+	for _, step := range []struct {
+		name string
+		c    *scenarios.Case
+		runs int
+	}{{"a changed case", &changed, 2}, {"the whole run", whole, 2}, {"the whole run again", whole, 3}} {
+		if Run(t, cat, step.c); runs != step.runs {
+			t.Errorf("%d runs after %s, want %d", runs, step.name, step.runs)
+		}
+	}
+}

@@ -32,7 +32,7 @@ type logger interface {
 
 // Run makes the run of a case, and fails the test if it breaks a rule or is inconclusive. The seed
 // file of the run is then in the folder SIM_OUT, or in raftsim-failures in the temporary folder of the
-// system.
+// system. A whole run that passed when Rapid or Bytes drew its case is not made again.
 //
 // Under rapid, one inconclusive run in a hundred is skipped instead, and rapid draws another case.
 // While rapid shrinks a failure, each seed file replaces the one before, and the finding stays the same.
@@ -117,6 +117,9 @@ func (s *search) fails(t logger, c *scenarios.Case, res *scenarios.Result) bool 
 
 func record(t TB, cat *scenarios.Catalogue, c *scenarios.Case) *scenarios.Result {
 	t.Helper()
+	if res := takePass(cat, c); res != nil {
+		return res
+	}
 	res, err := campaign.Record(cat, c, 0)
 	if err != nil {
 		t.Fatalf("%v", err)
