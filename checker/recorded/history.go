@@ -51,7 +51,7 @@ type Operation struct {
 	said   *said  // nil once the file is read
 }
 
-// Read reads the history in a file. An error names the line and says what would be right.
+// Read reads the history in a file of at most 256 MiB. An error names the line and says what would be right.
 func Read(path string, model Model) (*History, error) { return Options(nil).Read(path, model) }
 
 // Parse reads a history.
@@ -62,7 +62,7 @@ func (o Options) Read(path string, model Model) (*History, error) {
 	if err := o.validate(); err != nil {
 		return nil, err
 	}
-	data, err := os.ReadFile(path)
+	data, err := readAll(path, model)
 	if err != nil {
 		return nil, inFile(path, err)
 	}
@@ -88,6 +88,9 @@ func inFile(path string, err error) error {
 	return fmt.Errorf("%s: %w", path, err)
 }
 
+// shortOperation is a number of bytes that few operations go below.
+const shortOperation = 64
+
 // Parse is like the function [Parse], with these options.
 func (o Options) Parse(data []byte, model Model) (*History, error) {
 	if err := o.validate(); err != nil {
@@ -95,7 +98,7 @@ func (o Options) Parse(data []byte, model Model) (*History, error) {
 	}
 	text := textOf(data)
 	b := newBuilder(model, o)
-	b.ops = make([]Operation, 0, strings.Count(text, "\n")/2+1)
+	b.ops = make([]Operation, 0, min(strings.Count(text, "\n")/2, len(text)/shortOperation)+1)
 	err := cmp.Or(checkEncoding(text), b.addValues(text))
 	if err != nil && b.entries == 0 && isLog(text) {
 		b = newBuilder(model, o)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
@@ -31,12 +30,7 @@ type Transactions struct {
 	Readings  []Reading
 }
 
-const (
-	largestFile        = 1 << 30
-	exampleTransaction = "{:process 0, :type :invoke, :value [[:r :x nil] [:w :y 1]]}"
-)
-
-var errTooLarge = fmt.Errorf("a history of transactions may have at most %d GiB: record a shorter one", largestFile>>30)
+const exampleTransaction = "{:process 0, :type :invoke, :value [[:r :x nil] [:w :y 1]]}"
 
 // CheckTransactions checks a file with Jepsen's transactions against an isolation level.
 func (o Options) CheckTransactions(path string, model Model, isolation string, steps uint64) (*Transactions, error) {
@@ -77,20 +71,12 @@ type txnBuilder struct {
 }
 
 func (b *txnBuilder) readFile(path string) error {
-	file, err := os.Open(path)
+	file, err := openLimited(path, b.model)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	if info, err := file.Stat(); err == nil && info.Size() > largestFile {
-		return errTooLarge
-	}
-	limited := &io.LimitedReader{R: file, N: largestFile + 1} // a pipe has no size
-	err = b.read(limited)
-	switch {
-	case limited.N == 0:
-		return errTooLarge
-	case err != nil:
+	if err := b.read(file); err != nil {
 		return err
 	}
 	return b.finish()

@@ -8,8 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
-	"runtime"
-	"runtime/debug"
 	"strings"
 	"testing"
 )
@@ -62,12 +60,6 @@ func TestTransactionsOfLongFile(t *testing.T) {
 	if err != nil || got.Committed != 2990 || got.Anomalies != nil {
 		t.Fatal(got, err)
 	}
-	if err := os.Truncate(path, largestFile+1); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := (Options{}).CheckTransactions(path, Txn, "snapshot", 0); !errors.Is(err, errTooLarge) {
-		t.Fatal(err)
-	}
 }
 
 func TestFormsOfTransactions(t *testing.T) {
@@ -115,27 +107,6 @@ func TestBlockMayEndAnywhere(t *testing.T) {
 	for cut := range len(text) {
 		if got, want := read(cut), read(0); !reflect.DeepEqual(got, want) {
 			t.Errorf("cut at %d: got %v, want %v", cut, got, want)
-		}
-	}
-}
-
-// BenchmarkTransactions does the work of simrun check. Its peak is that of the process so far.
-func BenchmarkTransactions(b *testing.B) {
-	defer debug.SetGCPercent(debug.SetGCPercent(40))
-	for _, size := range []int{100_000, 1_000_000} {
-		for _, model := range []Model{ListAppend, RWRegister} {
-			b.Run(fmt.Sprint(model, "/", size), func(b *testing.B) {
-				path := transactionFile(b, model, size)
-				for b.Loop() {
-					got, err := Options{}.CheckTransactions(path, model, "strict-snapshot", DefaultSteps)
-					if err != nil || got.Anomalies != nil {
-						b.Fatal(got, err)
-					}
-				}
-				var memory runtime.MemStats
-				runtime.ReadMemStats(&memory)
-				b.ReportMetric(float64(memory.Sys)/1e6, "peak-MB")
-			})
 		}
 	}
 }

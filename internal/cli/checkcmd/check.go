@@ -2,6 +2,7 @@ package checkcmd
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"runtime/debug"
 	"slices"
@@ -49,6 +50,8 @@ The models and their operations:
   kv        get, put, delete, cas, append; each with a key
   lock      acquire, release; each with a client
   txn       Jepsen's transactions; also named list-append and rw-register
+
+FILE may have 1 GiB for txn, and 256 MiB for the other models.
 
 For transactions, --isolation is read-committed, snapshot or serializable. The
 last two may begin with session- or strict-. Elle's names for them work too.
@@ -156,7 +159,7 @@ func (a *app) check(path, model string, steps uint64, options recorded.Options) 
 
 // orRecord replaces the error for a file that is a record.
 func orRecord(path string, err error) error {
-	if recordfile.Is(path) {
+	if !errors.Is(err, recorded.ErrTooLarge) && recordfile.Is(path) {
 		return fmt.Errorf("%s: it is a record, and check needs a history: export --jepsen writes one", path)
 	}
 	return err
