@@ -8,7 +8,6 @@ import (
 	"go/parser"
 	"go/token"
 	"io"
-	"math"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -25,6 +24,7 @@ import (
 	"raftsim/internal/cli/layout"
 	"raftsim/internal/cli/target"
 	"raftsim/internal/cli/usage"
+	"raftsim/internal/run/realfile"
 	"raftsim/internal/run/recordfile"
 	"raftsim/internal/run/savedtext"
 	"raftsim/internal/tools/campaign"
@@ -131,22 +131,21 @@ func (a *app) export(cmd *cobra.Command, name string, f *exportFlags) error {
 			return fmt.Errorf("%s: it exists: --force replaces it", f.out)
 		}
 	}
-	write := a.exportRun
+	prepare := a.exportRun
 	if f.golang {
-		write = a.exportTest
+		prepare = a.exportTest
 	}
-	text, err := write(cmd, name, f)
+	write, err := prepare(cmd, name, f)
 	if err != nil {
 		return err
 	}
 	if f.out == "" {
-		_, err := a.Out().Write(text)
-		return exit.Unwritten(err)
+		return exit.Unwritten(write(a.Out()))
 	}
 	if err := os.MkdirAll(filepath.Dir(f.out), 0o777); err != nil {
 		return err
 	}
-	if err := campaign.WriteFile(f.out, text, true); err != nil {
+	if err := campaign.ReplaceFile(f.out, write); err != nil {
 		return err
 	}
 	if f.golang {
@@ -155,44 +154,47 @@ func (a *app) export(cmd *cobra.Command, name string, f *exportFlags) error {
 	return nil
 }
 
-// exportRun returns a run in the format of another tool.
-func (a *app) exportRun(cmd *cobra.Command, name string, f *exportFlags) ([]byte, error) {
+// exportRun returns the function that writes a run in the format of another tool.
+func (a *app) exportRun(cmd *cobra.Command, name string, f *exportFlags) (func(io.Writer) error, error) {
 	for _, flag := range [...]string{"package", "catalogue"} {
 		if cmd.Flags().Changed(flag) {
 			return nil, fmt.Errorf("--%s is for Go tests: it needs --go", flag)
 		}
 	}
-	events := new(record.Writer)
-	if !f.record {
-		events.Limit = math.MaxInt // other tools get the whole run
+	var times explain.StepTimes
+	events, moments := new(record.Writer), explain.NewRecorder()
+	switch {
+	case f.jepsen:
+		events.Filter = times.Note
+	case f.porcupine:
+		events.Filter = export.ForPorcupine
+	case f.perfetto, f.shiviz:
+		events.Filter = moments.Add
 	}
 	rec, err := a.namedRecord(cmd, name, f.seed, f.set, f.hang, events)
 	if err != nil {
 		return nil, err
 	}
 	a.noteDropped(rec)
-	var b bytes.Buffer
 	if f.record {
-		err = recordfile.Write(&b, rec)
-		return b.Bytes(), err
+		return func(w io.Writer) error { return recordfile.Write(w, rec) }, nil
 	}
 	if f.porcupine {
-		err = a.exportPorcupine(&b, name, rec)
-		return b.Bytes(), err
+		var page bytes.Buffer
+		err = a.exportPorcupine(&page, name, rec)
+		return realfile.Content(page.Bytes()), err
 	}
-	run := explain.RecordingOf(rec)
+	run, format := moments.Finish(rec), export.Perfetto
 	switch {
-	case f.perfetto:
-		err = export.Perfetto(&b, run)
 	case f.shiviz:
-		err = export.ShiViz(&b, run)
-	default:
+		format = export.ShiViz
+	case f.jepsen && rec.Accounts == nil:
+		return nil, fmt.Errorf("%s: %w", name, export.ErrNoAccounts)
+	case f.jepsen:
 		a.noteWeakReads(rec)
-		if err = export.Jepsen(&b, run); err != nil {
-			err = fmt.Errorf("%s: %w", name, err)
-		}
+		run.Times, format = times, export.Jepsen
 	}
-	return b.Bytes(), err
+	return func(w io.Writer) error { return format(w, run) }, nil
 }
 
 func (a *app) exportPorcupine(w io.Writer, name string, rec *record.Record) error {
@@ -230,8 +232,8 @@ func (a *app) noteDropped(rec *record.Record) {
 	}
 }
 
-// exportTest returns the source of a test that replays a seed file.
-func (a *app) exportTest(cmd *cobra.Command, path string, f *exportFlags) ([]byte, error) {
+// exportTest returns the function that writes a test that replays a seed file.
+func (a *app) exportTest(cmd *cobra.Command, path string, f *exportFlags) (func(io.Writer) error, error) {
 	if !cmd.Flags().Changed("package") {
 		f.pkg = packageBeside(f.out, f.catalog != "")
 	}
@@ -264,7 +266,8 @@ func (a *app) exportTest(cmd *cobra.Command, path string, f *exportFlags) ([]byt
 			return nil, err
 		}
 	}
-	return goTestOf(a.Catalogue(), file, string(text), f)
+	source, err := goTestOf(a.Catalogue(), file, string(text), f)
+	return realfile.Content(source), err
 }
 
 // packageBeside returns the package for a test in this file, so that it builds with the other Go

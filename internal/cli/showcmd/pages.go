@@ -59,7 +59,7 @@ func (p *Pager) PageOf(c *scenarios.Case, text []byte, name string) (html []byte
 			return nil, "", err
 		}
 	}
-	page, program := recordPage(rec, p.missing), p.program
+	page, program := view.Of(rec, p.missing), p.program
 	page.Difference = guest.Difference(rec, expect)
 	p.app.noteDifference(name, page.Difference)
 	if err := p.app.Catalogue().CheckRepeats(c.Scenario, "the page"); err != nil {
@@ -86,12 +86,6 @@ func (p *Pager) countSimilar(c *scenarios.Case, rec *record.Record) error {
 	text, err := written.Text(p.app.Catalogue(), campaign.Stem(c, res)+".seed", p.app.Hints(c.Scenario))
 	rec.Case = string(scenarios.LogNotesIn(rec.Case).Into(text))
 	return err
-}
-
-// recordPage returns the page that plays a record. missing says why it cannot run a changed case.
-func recordPage(rec *record.Record, missing string) *view.Page {
-	title := rec.Scenario + " seed " + scenarios.FormatSeed(rec.Seed)
-	return &view.Page{Title: title, Digest: scenarios.FormatDigest(rec.Digest), Record: rec, Missing: missing}
 }
 
 // checkPage refuses to replace a file that is not a page.

@@ -15,13 +15,13 @@ import (
 )
 
 // namedRecord returns the record that an argument names: a saved one, or that of a run of a seed file or
-// a scenario. seed and set are for a scenario. w may be nil.
+// a scenario. seed and set are for a scenario. The filter of w also applies to a saved record.
 func (a *app) namedRecord(cmd *cobra.Command, name, seed string, set []string, hang time.Duration, w *record.Writer) (*record.Record, error) {
 	if _, unknown := a.Catalogue().Lookup(name); unknown != nil && recordfile.Is(name) {
-		if cmd.Flags().Changed("seed") || len(set) > 0 {
-			return nil, fmt.Errorf("%s: a record is a run that is over, so --seed and --set do not apply", name)
+		if err := checkNoChanges(cmd, name, set); err != nil {
+			return nil, err
 		}
-		return recordfile.Read(name)
+		return recordfile.ReadPart(name, func(*record.Summary) record.Filter { return w.Filter })
 	}
 	c, text, err := a.namedCase(cmd, name, seed, set)
 	if err != nil {
@@ -36,6 +36,14 @@ func (a *app) namedRecord(cmd *cobra.Command, name, seed string, set []string, h
 		r.Command = a.Program()
 	}
 	return r, nil
+}
+
+// checkNoChanges refuses the flags of a scenario for a saved record.
+func checkNoChanges(cmd *cobra.Command, name string, set []string) error {
+	if cmd.Flags().Changed("seed") || len(set) > 0 {
+		return fmt.Errorf("%s: a record is a run that is over, so --seed and --set do not apply", name)
+	}
+	return nil
 }
 
 // focusedRecord records the case of a seed file, with the finding of that file first. It also returns what the file expects.

@@ -112,9 +112,11 @@ func (a *app) viewed(cmd *cobra.Command, args []string, f *viewFlags) (name stri
 	name = strings.TrimSuffix(filepath.Base(args[0]), filepath.Ext(args[0]))
 	_, unknown := a.Catalogue().Lookup(args[0])
 	if unknown != nil && recordfile.Is(args[0]) {
-		rec, err := a.namedRecord(cmd, args[0], f.seed, f.set, f.hang, nil)
+		if err := checkNoChanges(cmd, args[0], f.set); err != nil {
+			return "", nil, err
+		}
+		page, err := view.OfFile(args[0])
 		return name, func() ([]byte, string, error) {
-			page := recordPage(rec, "the page plays a saved record")
 			html, err := page.HTML(nil)
 			return html, page.Digest, err
 		}, err
