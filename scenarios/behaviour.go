@@ -3,17 +3,18 @@ package scenarios
 import (
 	"slices"
 
+	"raftsim/internal/past/versions"
 	"raftsim/internal/run/behaviour"
 )
 
 // Behaviour returns what the versions in the case mean for real servers and Go tests. Other systems have no versions.
 func (c *Case) Behaviour() behaviour.Behaviour {
 	r := &c.Options.Run
-	keys := behaviour.Keys{Version: r.Behaviour, Runtime: r.Runtime, Revision: r.Revision, IsCalm: c.Scenario == "calm"}
+	keys := versions.Keys{Version: r.Behaviour, Runtime: r.Runtime, Revision: r.Revision, IsCalm: c.Scenario == "calm"}
 	if c.Options.hasRealServers() {
 		keys.Lines = c.Overrides
 	}
-	return behaviour.Of(keys)
+	return versions.Of(keys)
 }
 
 // versionOption is an option that selects the behaviour.
@@ -23,7 +24,7 @@ type versionOption struct {
 }
 
 func (r *RunLimits) versions() [3]versionOption {
-	implied := behaviour.Implied(r.Behaviour)
+	implied := versions.Implied(r.Behaviour)
 	return [...]versionOption{
 		{key: "run.behaviour", value: r.Behaviour, last: behaviour.Newest},
 		{key: "run.runtime", value: r.Runtime, implied: implied.Runtime, last: behaviour.LastRuntime},

@@ -11,7 +11,7 @@ import (
 	"github.com/BurntSushi/toml"
 	"golang.org/x/tools/txtar"
 
-	"raftsim/internal/run/behaviour"
+	"raftsim/internal/past/versions"
 	"raftsim/internal/run/seedflags"
 	"raftsim/sim"
 )
@@ -34,6 +34,10 @@ type SeedFile struct {
 	Core string
 	// Undeclared has the promises beyond the paper that this core did not make: see server.Abilities. Catalogue.FormatSeedFile sets it.
 	Undeclared []string
+	// Recorded has the disturbances of the recorded run. Only a file of real servers with random faults keeps them: see Explicit.
+	Recorded []sim.Disturbance
+	// IsEdited says that the case of a file of real servers or Go tests has changed since its result was recorded.
+	IsEdited bool
 }
 
 // Expect is the recorded result of a case.
@@ -205,7 +209,7 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 		for _, c := range append(f.Expect.Similar.comments(), f.Expect.Logs.comments()...) {
 			expect = c.appendTo(expect, "\n")
 		}
-		sections = append(sections, txtar.File{Name: sectionExpect, Data: expect})
+		sections = append(sections, txtar.File{Name: sectionExpect, Data: f.appendRecorded(expect, v, head, overrides)})
 	}
 	human := strings.TrimRight(printableLines(f.Human), "\n") + "\n\n"
 	var comment []byte
@@ -285,6 +289,9 @@ func (cat *Catalogue) ParseSeedFile(name string, data []byte) (*SeedFile, error)
 	if f.Expect, err = p.parseExpect(); err != nil {
 		return nil, err
 	}
+	if err := p.parseRecorded(v, f); err != nil {
+		return nil, err
+	}
 	return f, nil
 }
 
@@ -313,7 +320,7 @@ func (p *fileParser) parseCase(cat *Catalogue) (*Case, error) {
 	if err := p.decode(sectionCase, &cf); err != nil {
 		return nil, err
 	}
-	if implied := behaviour.Implied(cf.Run.Behaviour); implied.Version != 0 { // it gives two options other defaults
+	if implied := versions.Implied(cf.Run.Behaviour); implied.Version != 0 { // it gives two options other defaults
 		cf.Run.Runtime, cf.Run.Revision = implied.Runtime, implied.Revision
 		_ = p.decode(sectionCase, &cf) // the first call has found no error
 	}

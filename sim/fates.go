@@ -27,6 +27,7 @@ type FatesConfig struct {
 	Grace      Time // no effect of a fault lasts longer than CloseAt + Grace
 	CheckOnce  bool // panic if a key is asked twice or cannot be printed; needs memory for all keys
 	Record     bool // keep every answer that was not calm; implies CheckOnce
+	List       bool // Record without that check
 	// Tracer is called for every fault when it takes effect. The kernel calls it for timed faults.
 	// It may be nil.
 	Tracer   DisturbanceTracer
@@ -120,7 +121,7 @@ func (f *Fates) Reset(c FatesConfig) error {
 	}
 	f.masks = append(f.masks[:0], c.Masks...)
 	f.overrides = append(f.overrides[:0], c.Overrides...)
-	f.checkOnce, f.recording = c.CheckOnce || c.Record, c.Record
+	f.checkOnce, f.recording = c.CheckOnce || c.Record, c.Record || c.List
 	f.tracer, f.listener = c.Tracer, c.Subjects
 	f.matcher, _ = c.Subjects.(lineMatcher)
 	f.record, f.spent = f.record[:0], false

@@ -46,7 +46,7 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 	}
 	if r.Runs && !c.compiled {
 		if r.RealServers {
-			c.system.PreferVariantOf(m.text)
+			c.system.PreferRuntimeOf(m.text)
 		}
 		c.compiled, c.failure = true, s.compile(r, c)
 	}

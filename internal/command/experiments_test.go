@@ -1,7 +1,6 @@
 package command
 
 import (
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -15,7 +14,6 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/check/names"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 	"raftsim/scenarios/servers"
@@ -227,9 +225,6 @@ func TestHangsEndAfterTenMinutes(t *testing.T) {
 	}
 	out := simrun(t, cli.ExitViolation, "test -v -timeout 1h -run TestWaits", "panic: test timed out after 1h0m0s")
 	simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), "the same run", "1h0m")
-	stored := must(filepath.Glob("TestWaits/*.seed"))[0]
-	edit(stored, fmt.Sprint("behaviour = ", behaviour.Newest), "behaviour = 8")
-	simrun(t, cli.ExitViolation, "replay "+stored, "reproduced", "1h0m")
 
 	out = interrupted(t, "test --out cut --put-last 0 -count 2 --workers 1 -run TestReason|TestSoak", "found mine",
 		"seed 1: TestReason: a_test.go:26: Not equal: expected: 1 Messages: the term; saved as cut/mine-TEST-failed-1.seed\n", "1 failed", "--experiments all")

@@ -4,11 +4,10 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/servers/cluster"
 )
 
 // The server has the go line 1.20, with which recover returns nil for panic(nil).
-func TestACaseKeepsItsGodebugDefaults(t *testing.T) {
+func TestAReleaseGetsItsGodebugDefaults(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{
 		"db/go.mod":  "module example.test/db\ngo 1.20\n",
@@ -27,17 +26,5 @@ put = "PUT /${key}/${value}"
 missing = [404]
 `,
 	})
-	command(t, cli.ExitViolation, "run calm --save new.seed", "own: true")
-	command(t, cli.ExitViolation, "run calm --set run.revision=0 --save old.seed", "own: false", "(other-godebug)")
-	command(t, cli.ExitViolation, "replay old.seed new.seed", "old.seed: reproduced", "new.seed: reproduced", "own: false", "own: true")
-
-	hashInStores := func(seedFile string) string {
-		system := must(cluster.Open(".", nil))
-		system.PreferVariantOf(textOf(seedFile))
-		must(0, system.Compile(t.Context()))
-		return system.Programs()
-	}
-	if hashInStores("old.seed") != hashInStores("new.seed") {
-		t.Error("a store would take the other defaults for a fix")
-	}
+	command(t, cli.ExitViolation, "run calm", "own: true")
 }

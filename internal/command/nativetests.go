@@ -19,7 +19,7 @@ import (
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/gotest"
-	"raftsim/internal/run/carryover"
+	"raftsim/internal/past/carryover"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"

@@ -23,10 +23,7 @@ func enterOrder(t *testing.T) {
 func TestProgramsGetTheFlagsOfGoTest(t *testing.T) {
 	enterOrder(t)
 	const test = "test --shrink 0 -run "
-	out := simrun(t, cli.ExitViolation, test+"Flags", "set: test.paniconexit0 test.run test.timeout test.v.")
-	replay := commandIn(t, out, "replay")
-	edit(strings.Fields(replay)[1], "\nbehaviour = ", "\nrevision = 0\nbehaviour = ")
-	simrun(t, cli.ExitViolation, replay, "test.parallel test.run test.short test.skip")
+	simrun(t, cli.ExitViolation, test+"Flags", "set: test.paniconexit0 test.run test.timeout test.v.")
 	simrun(t, cli.ExitViolation, test+"Flags -short -parallel 2", "test.parallel test.run test.short test.timeout")
 	simrun(t, cli.ExitPass, test+"EightAtOnce -cpu 1")
 	simrun(t, cli.ExitViolation, test+"EightAtOnce -parallel 7")

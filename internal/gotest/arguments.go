@@ -14,7 +14,7 @@ func (w *world) arguments(skip string) []string {
 	flags := w.flags
 	flags.Skip = skip
 	all := append(flags.Arguments(), overlay.FramedOutput, "-test.paniconexit0", parallelFlag(cmp.Or(flags.Parallel, usualParallel)))
-	if w.config.Behaviour.FewTestFlags && !w.programs.Runtime1 {
+	if !w.programs.Runtime1 {
 		all = slices.DeleteFunc(all, hasDefault)
 	}
 	switch flags.Shuffle {

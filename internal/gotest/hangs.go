@@ -35,7 +35,7 @@ func (j *judge) sinceChange() (time.Duration, uint64) {
 // UntilHang implements native.Watcher.
 func (w *world) UntilHang() (left time.Duration, looks bool) {
 	passed, steps := w.output.sinceChange()
-	if !w.config.Behaviour.EndsHangs || w.flags.HasTimeout || w.flags.Timeout != usualTimeout || steps < stepsOfAHang {
+	if w.flags.HasTimeout || w.flags.Timeout != usualTimeout || steps < stepsOfAHang {
 		return 0, false
 	}
 	return max(hangsAfter-passed, 0), true

@@ -33,7 +33,7 @@ func (s *System) modulePath() string {
 }
 
 func (s *System) otherPackages() (otherPackages, error) {
-	source := build.Source{Dir: s.Package.Path, Test: true, Tags: s.Flags.ConstraintTags(), Cgo: s.hasC(), SkipsUnlisted: s.skipsUnlisted}
+	source := build.Source{Dir: s.Package.Path, Test: true, Tags: s.Flags.ConstraintTags(), Cgo: s.hasC()}
 	source.Group = s.Group
 	all, err := build.Dependencies(context.Background(), source)
 	others := otherPackages{}

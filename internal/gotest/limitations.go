@@ -24,7 +24,6 @@ var limitationTexts = [linux.LimitationKinds]string{
 	linux.IgnoredOption:  "the simulator ignored socket options: %s",
 	linux.RefusedOption:  "the simulator refused socket options: %s",
 	linux.RefusedSocket:  "the simulator has only TCP, UDP and Unix sockets, and refused %s",
-	linux.IgnoredCall:    "the simulator ignored system calls: %s",
 	linux.RefusedCall:    "the simulator refused system calls: %s",
 	linux.NoMulticast:    "the simulator has no multicast or broadcast, and refused %s",
 	linux.NoDNS:          "the simulator has no DNS, and did not find %s",
@@ -58,22 +57,14 @@ func (s limitationSubject) isIn(text string) bool {
 	return strings.Contains(text, strconv.Quote(s.name)) || strings.ContainsAny(s.name, "./") && len(s.name) > 1 && strings.Contains(text, s.name)
 }
 
-// setUpKernel gives the machine of a run its revision and its user, and listens for limitations.
+// setUpKernel gives the machine of a run its user and its PATH, and listens for limitations.
 func (w *world) setUpKernel(a *native.Alone) {
 	w.limitations, w.refused = limitations{}, evidence.Counts{}
-	a.EvenPorts, a.KnowsPackages = w.config.Behaviour.EvenPorts, w.config.Behaviour.KnowsPackages
-	a.AIO = w.config.Behaviour.AIO
-	a.ExactSyncs = w.config.Behaviour.ExactSyncs
-	a.Capabilities = w.config.Behaviour.Capabilities
-	a.IgnoresCalls = !w.config.Behaviour.RefusesCalls
-	a.CopiesStrings = w.config.Behaviour.CopiesStrings
-	a.RevisedSockets, a.Limited = w.config.Behaviour.RevisedSockets, w.noteLimitation
+	a.Limited = w.noteLimitation
 	if w.flags.User {
 		a.User = linux.OrdinaryUser
 	}
-	if w.config.Behaviour.TestsHavePath { // without it, exec.LookPath does not ask the kernel
-		a.Env = append(slices.Clip(a.Env), "PATH=/usr/bin")
-	}
+	a.Env = append(slices.Clip(a.Env), "PATH=/usr/bin") // without it, exec.LookPath does not ask the kernel
 }
 
 func (w *world) noteLimitation(l linux.Limitation) {
@@ -105,7 +96,7 @@ func (w *world) limitationsOf(v checker.Violation) (text string, refusals []stri
 	var isRefusal [linux.LimitationKinds]bool
 	for key, subjects := range w.limitations {
 		isOfSetup := key.test == "" && slices.Contains([]linux.LimitationKind{linux.NoProgram, linux.NoService, linux.NoDNS}, key.kind)
-		isMostlyHarmless := slices.Contains([]linux.LimitationKind{linux.IgnoredOption, linux.IgnoredCall, linux.NoFile}, key.kind)
+		isMostlyHarmless := slices.Contains([]linux.LimitationKind{linux.IgnoredOption, linux.NoFile}, key.kind)
 		for _, s := range subjects {
 			if key.start != w.agenda.starts || s.step > v.Step {
 				continue

@@ -178,7 +178,7 @@ func (s *System) sourceIn(folder string) build.Source {
 	f := &s.Flags
 	return build.Source{
 		Dir: folder, Race: f.Race, ClockTakesTime: f.ClockTakesTime, Runtime1: s.Runtime1, Tags: f.BuildTags(), Progress: s.Progress,
-		GuessesPackages: s.guessesPackages, SkipsUnlisted: s.skipsUnlisted, Cgo: f.Cgo, LinkerFlags: strings.Fields(f.LinkerFlags),
+		Cgo: f.Cgo, LinkerFlags: strings.Fields(f.LinkerFlags),
 	}
 }
 

@@ -7,41 +7,26 @@ import (
 	"io"
 	"sync"
 
+	"raftsim/internal/past/carryover"
 	"raftsim/internal/run/behaviour"
-	"raftsim/internal/run/carryover"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
-// variant has what the behaviour of a case changes in its programs.
-type variant struct{ runtime1, guessesPackages, skipsUnlisted bool }
-
-// planOther prepares the systems of the other variants.
+// planOther prepares the system of the other runtime.
 func (s *System) planOther() {
-	s.others = map[variant]func() (*System, error){}
-	for _, v := range []variant{
-		{}, {runtime1: true}, {guessesPackages: true},
-		{skipsUnlisted: true}, {skipsUnlisted: true, runtime1: true}, {skipsUnlisted: true, guessesPackages: true},
-	} {
-		other := &System{
-			Package: s.Package, Flags: s.Flags, Progress: s.Progress, Module: s.Module, Bundled: s.Bundled, Stop: s.Stop,
-			Runtime1: v.runtime1, guessesPackages: v.guessesPackages, skipsUnlisted: v.skipsUnlisted,
-		}
-		s.others[v] = sync.OnceValues(func() (*System, error) { return other, other.Compile(context.Background(), io.Discard) })
+	other := &System{
+		Package: s.Package, Flags: s.Flags, Progress: s.Progress, Module: s.Module, Bundled: s.Bundled, Stop: s.Stop, Runtime1: !s.Runtime1,
 	}
+	s.other = sync.OnceValues(func() (*System, error) { return other, other.Compile(context.Background(), io.Discard) })
 }
 
-// inRuntime returns the system for the variant of a case.
+// inRuntime returns the system for the runtime of a case.
 func (s *System) inRuntime(b behaviour.Behaviour) (*System, error) {
-	if s.others == nil {
+	if s.other == nil || b.Runtime1 == s.Runtime1 {
 		return s, nil
 	}
-	v := variant{runtime1: b.Runtime1, guessesPackages: s.binary.HasLookalikes && !b.KnowsPackages && !b.Runtime1}
-	v.skipsUnlisted = s.binary.HasUnlisted && !b.KnowsUnlisted
-	if v == (variant{runtime1: s.Runtime1, guessesPackages: s.guessesPackages, skipsUnlisted: s.skipsUnlisted}) {
-		return s, nil
-	}
-	return s.others[v]()
+	return s.other()
 }
 
 // prepare is a scenarios.Description.Prepare.

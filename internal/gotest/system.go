@@ -60,18 +60,16 @@ type System struct {
 	// Bundled makes Compile read a bundle, and not the source. It may be nil.
 	Bundled *Bundled
 
-	guessesPackages bool                                // see build.Source
-	skipsUnlisted   bool                                // the same
-	others          map[variant]func() (*System, error) // see runtimes.go; nil before Compile
-	hash            atomic.Value                        // a string, after Compile; runs of other packages may ask for it before
-	hasTestMain     bool
-	testCode        func() testCode
-	origin          origin.Origin
-	binary          *native.Binary
-	module          moduleCopy
-	programs        []native.Program
-	ended           *sync.Map // has "TestA TestB" if a run has shown that TestA ends before TestB
-	hangs           *sync.Map // by identity: the first hangLog
+	other       func() (*System, error) // see runtimes.go; nil before Compile
+	hash        atomic.Value            // a string, after Compile; runs of other packages may ask for it before
+	hasTestMain bool
+	testCode    func() testCode
+	origin      origin.Origin
+	binary      *native.Binary
+	module      moduleCopy
+	programs    []native.Program
+	ended       *sync.Map // has "TestA TestB" if a run has shown that TestA ends before TestB
+	hangs       *sync.Map // by identity: the first hangLog
 }
 
 // Compile builds the tests, and reads the files of their module. It writes what limits them to notes.

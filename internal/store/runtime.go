@@ -14,7 +14,7 @@ const olderRuntimes = 1 + behaviour.Overlay
 
 // runtime numbers these from 0 on.
 func (b Build) runtime() int {
-	if behaviour.Of(behaviour.Keys{Runtime: b.Runtime}).Runtime1 {
+	if b.Runtime < behaviour.LastRuntime {
 		return 0
 	}
 	return 1 + b.Overlay

@@ -85,14 +85,14 @@ func knownFor(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile) *ca
 	return known
 }
 
-// trySimilarRuns looks for the recorded violation of a file from another build, whose own run passes.
+// trySimilarRuns looks for the recorded violation of a file whose own run passes.
 func trySimilarRuns(t testing.TB, cat *scenarios.Catalogue, known *campaign.Known, f *scenarios.SeedFile, l limit) {
 	t.Helper()
 	switch {
 	case f.Expect.Verdict != scenarios.Violation:
-	case f.Core == "" && !cat.OtherBuild(f): // the file of a core names no build
-	case shrink.Reseeds(cat, f.Case.Scenario):
+	case shrink.Reseeds(cat, f.Case.Scenario) && !campaign.IsOnlyEdited(cat, f):
 		recheck(t, known.SearchOf(cat, f), f, l)
+	case f.Core == "" && !cat.OtherBuild(f): // the file of a core names no build
 	case len(f.Case.Overrides) > 0:
 		search := campaign.SearchOf(cat, f, similarRuns)
 		search.Workers = 1

@@ -154,6 +154,8 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 	case r.Outcome == campaign.PassesNow:
 	case len(s.Weaker) > 0:
 		all = append(all, weakerText(s))
+	case s.Unchanged:
+		all = append(all, "The program has not changed, so this is not a fix. Another raftsim or Go can move the runs: raise --search, or search again.")
 	case s.OtherValues:
 		all = append(all, "The tests have not changed, but a flag or the value of a variable from --env has. Set the values with which they failed.")
 	case s.IsUndecided():

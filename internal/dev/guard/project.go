@@ -93,10 +93,12 @@ var layers = []struct {
 	{folder: "internal/cores", users: []string{"scenarios", "internal/paxos/cluster", "internal/tools/..."}},
 	{folder: "internal/cli", users: []string{"cmd/simrun/cli"}},
 	{folder: "internal/command", users: []string{"cmd/...", "internal/cli/..."}},
+	{folder: "internal/past/versions", users: []string{"scenarios", "internal/servers/nemesis"}},
+	{folder: "internal/past/runtime1", users: []string{"internal/engine/build"}},
 	{folder: "internal/gotest", users: []string{"internal/command"}},
 	{folder: "internal/servers", users: []string{"internal/command", "internal/dev/...", "scenarios/servers"}},
 	{folder: "internal/engine", users: []string{
-		"internal/servers/...", "internal/gotest", "internal/command", "internal/dev/...",
+		"internal/servers/...", "internal/gotest", "internal/command", "internal/dev/...", "internal/past/runtime1",
 		"internal/bundle", "internal/run/origin", // their rows permit only package program, which is plain data
 	}},
 }
@@ -120,6 +122,7 @@ var table = []room{
 	{name: "raft/front", floor: 1, deterministic: true, imports: []string{"raft/client"}},
 	{name: "internal/check/leases", floor: 2, deterministic: true, imports: []string{"sim", "internal/run/localclock"}},
 	{name: "internal/run/behaviour internal/run/localclock network faults", floor: 1, deterministic: true, imports: []string{"sim"}},
+	{name: "internal/past/versions", floor: 1, deterministic: true, imports: []string{"sim", "internal/run/behaviour"}},
 	{name: "internal/run/disk", floor: 1, deterministic: true, imports: []string{"sim", "raft/vfs"}},
 	{name: "scenarios/record", floor: 1, deterministic: true, imports: []string{"sim", "checker", "internal/run/kind"}},
 	{name: "internal/run/machinecopy", floor: 4, imports: []string{"sim", "scenarios/record", "internal/run/kind"}},
@@ -180,7 +183,7 @@ var table = []room{
 	{name: "internal/run/further", floor: 5, imports: []string{"sim"}},
 	{name: "internal/run/realfile internal/run/redact internal/run/tether", floor: 5},
 	{name: "internal/run/origin", floor: 5, imports: []string{"internal/engine/program", "sim", "scenarios"}},
-	{name: "internal/run/carryover", floor: 5, below: 2, imports: []string{"scenarios"}},
+	{name: "internal/past/carryover", floor: 5, below: 2, imports: []string{"scenarios"}},
 	{name: "internal/report/summary", floor: 5, imports: []string{"sim", "checker", "internal/check/evidence", "internal/check/names", "internal/report/wrap", "internal/run/stage"}},
 	{name: "internal/tools/bisect", floor: 6, below: 6, imports: []string{"internal/tools/shrink"}},
 	{name: "scenarios/casegen internal/tools/mutants", floor: 6, below: 6, imports: []string{"internal/tools/campaign"}},
@@ -215,10 +218,11 @@ var table = []room{
 	{name: "internal/engine/cache", floor: 5, imports: []string{"internal/run/realfile"}},
 	{name: "internal/engine/toolchain", floor: 5, imports: []string{"internal/engine/cache"}},
 	{name: "internal/engine/symbols internal/engine/overlay", floor: 5, imports: []string{"internal/engine/abi"}},
+	{name: "internal/past/runtime1", floor: 5, imports: []string{"internal/engine/abi", "internal/engine/overlay"}},
 	{name: "internal/engine/cpuid", floor: 5, imports: []string{"internal/engine/overlay"}},
 	{name: "internal/engine/image", floor: 5, imports: []string{"internal/engine/linux", "internal/engine/linux/system"}},
 	{name: "internal/engine/build", floor: 5, imports: []string{
-		"internal/engine/cache", "internal/engine/overlay", "internal/engine/program", "internal/engine/toolchain",
+		"internal/engine/cache", "internal/engine/overlay", "internal/engine/program", "internal/engine/toolchain", "internal/past/runtime1",
 		"internal/engine/cpuid", "internal/engine/image", "internal/engine/linux", "internal/run/realfile", "internal/run/redact", "internal/run/tether",
 	}},
 	{name: "internal/engine/native", floor: 5, below: 4, imports: []string{

@@ -107,7 +107,7 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 	system, err := cluster.Open(file, flags)
 	if err == nil && compile {
 		if seedFile != nil {
-			system.PreferVariantOf(textIn(filepath.Join(t.system.dir, *seedFile)))
+			system.PreferRuntimeOf(textIn(filepath.Join(t.system.dir, *seedFile)))
 		}
 		err = system.Compile(context.Background())
 	}

@@ -25,6 +25,7 @@ import (
 	"raftsim/internal/engine/overlay"
 	"raftsim/internal/engine/program"
 	"raftsim/internal/engine/toolchain"
+	"raftsim/internal/past/runtime1"
 	"raftsim/internal/run/realfile"
 	"raftsim/internal/run/redact"
 	"raftsim/internal/run/tether"
@@ -42,21 +43,18 @@ type Source struct {
 	Require                   []string // MODULE@VERSION: with Version or Checkout, the lowest versions of dependencies
 	CountsAs                  string   // the version that code in a local folder stands for, or ""
 	// Cover builds with Go's coverage of CoverPackages, which are patterns with commas. "" is the module under test.
-	Cover           bool
-	CoverPackages   string
-	Tags            []string
-	Cgo             bool     // compile the files with C too, and link statically
-	LinkerFlags     []string // for the C linker; see CheckLinkerFlags
-	Test            bool     // build the tests of the package
-	Child           bool     // build a program that tests start
-	Race            bool     // build with Go's race detector, which runtime 1 lacks
-	ClockTakesTime  bool     // each look at the clock takes a microsecond, as it always does in runtime 1
-	Runtime1        bool     // build with the overlay of older cases
-	OuterGodebug    bool     // a release gets the GODEBUG defaults of older cases, and not its own; see godebug.go
-	GuessesPackages bool     // as in older cases, a package such as database/kv counts as a part of the standard library
-	SkipsUnlisted   bool     // as in older cases, so does a vendored package that vendor/modules.txt lacks
-	RaftHooks       bool     // the known Raft libraries report their snapshots, except in tests and in runtime 1
-	Env             []string // for the go command
+	Cover          bool
+	CoverPackages  string
+	Tags           []string
+	Cgo            bool     // compile the files with C too, and link statically
+	LinkerFlags    []string // for the C linker; see CheckLinkerFlags
+	Test           bool     // build the tests of the package
+	Child          bool     // build a program that tests start
+	Race           bool     // build with Go's race detector, which runtime 1 lacks
+	ClockTakesTime bool     // each look at the clock takes a microsecond, as it always does in runtime 1
+	Runtime1       bool     // build with the overlay of older cases
+	RaftHooks      bool     // the known Raft libraries report their snapshots, except in tests and in runtime 1
+	Env            []string // for the go command
 	// Binary names a finished program in place of Package. image.Source explains these fields.
 	Binary, Image, LibraryPath string
 	Include                    []string
@@ -257,11 +255,9 @@ func (b *builder) overlay(files map[string]string) (string, error) {
 	var changed map[string]string
 	options := overlay.Options{Test: b.source.Test || b.source.Child, Race: b.source.Race, Cgo: b.source.Cgo, ClockTakesTime: b.source.ClockTakesTime}
 	options.Unoptimized = b.packages.unoptimized
-	if !b.source.GuessesPackages {
-		options.Lookalikes = b.packages.lookalikes
-	}
+	options.Lookalikes = b.packages.lookalikes
 	if b.source.Runtime1 {
-		changed, err = overlay.Files1(b.root, options.Test)
+		changed, err = runtime1.Files(b.root, options.Test)
 	} else {
 		b.flags = append(b.flags, b.compilerFlags(options)...)
 		changed, err = shared(b, options, func() (map[string]string, error) { return overlay.Files(b.root, options) })
@@ -322,7 +318,7 @@ func writeOnce(name string, content []byte) error {
 // it there if it is up to date.
 func (b *builder) link(replaced string) (*program.Executable, error) {
 	s := b.source
-	godebug, twoGodebugs, err := b.godebugFlag()
+	godebug, err := b.godebugFlag()
 	if err != nil {
 		return nil, err
 	}
@@ -377,9 +373,9 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	}
 	cache.Hold(kept)
 	binary := &program.Executable{
-		Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1, TwoGodebugs: twoGodebugs, C: tools,
-		Packages: b.packages.isLocal, HasLookalikes: len(b.packages.lookalikes) > 0, HasUnlisted: slices.ContainsFunc(b.listed, listedPackage.isUnlisted),
-		Zones: filepath.Join(b.root, "lib", "time", "zoneinfo.zip"),
+		Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1, C: tools,
+		Packages: b.packages.isLocal,
+		Zones:    filepath.Join(b.root, "lib", "time", "zoneinfo.zip"),
 	}
 	if err := os.Link(output, binary.Path); err != nil && !errors.Is(err, os.ErrExist) {
 		return nil, err

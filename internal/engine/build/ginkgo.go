@@ -11,7 +11,7 @@ import (
 // buildTests gives tests a Ginkgo that reports its specs.
 func (b *builder) buildTests() (*program.Executable, error) {
 	var changes []changedPackage
-	for _, top := range b.listed.dependencies(b.source) {
+	for _, top := range b.listed.dependencies() {
 		if !top.isGinkgo() {
 			continue
 		}

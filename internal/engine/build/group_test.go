@@ -61,7 +61,7 @@ func TestGroupGivesEachPackageItsOwnListing(t *testing.T) {
 		grouped := selected(t, source)
 		source.Group = nil
 		alone := selected(t, source)
-		if got, want := grouped.listed.dependencies(source), alone.listed.dependencies(source); !reflect.DeepEqual(got, want) {
+		if got, want := grouped.listed.dependencies(), alone.listed.dependencies(); !reflect.DeepEqual(got, want) {
 			t.Errorf("got %v, want %v", got, want)
 		}
 		got, err := grouped.listWatched()
@@ -112,6 +112,6 @@ func TestFewerCompilerFlagsGiveTheSameProgram(t *testing.T) {
 	}
 	b.packages.lookalikes = []string{"database/kv"}
 	if flags := b.compilerFlags(overlay.Options{}); !slices.Contains(flags, "-gcflags=database/...=") {
-		t.Errorf("a lookalike of an older case loses its flag: %q", flags)
+		t.Errorf("a lookalike loses its flag: %q", flags)
 	}
 }

@@ -109,11 +109,11 @@ func Dependencies(ctx context.Context, s Source) ([]Dependency, error) {
 		b.settings = b.readSettings()
 	}
 	if b.selectFromGroup() {
-		return b.listed.dependencies(s), nil
+		return b.listed.dependencies(), nil
 	}
 	if err := b.selectModules(); err != nil {
 		return nil, err
 	}
 	listed, err := b.readListing(cmp.Or(s.Package, "."))
-	return listed.dependencies(s), err
+	return listed.dependencies(), err
 }

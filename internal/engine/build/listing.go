@@ -70,12 +70,12 @@ func (p listedPackage) isUnlisted() bool {
 }
 
 // dependencies returns none for an incomplete listing, because the compiler says better what is wrong.
-func (l listing) dependencies(s Source) (all []Dependency) {
+func (l listing) dependencies() (all []Dependency) {
 	if !l.isComplete() {
 		return nil
 	}
 	for _, p := range l {
-		if p.Module.Path != "" || p.isUnlisted() && !s.SkipsUnlisted {
+		if p.Module.Path != "" || p.isUnlisted() {
 			all = append(all, p.Dependency)
 		}
 	}

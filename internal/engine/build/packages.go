@@ -17,7 +17,7 @@ type packageList struct {
 // classifyPackages sets builder.packages.
 func (b *builder) classifyPackages() {
 	s, l := b.source, packageList{isLocal: map[string]bool{}}
-	for _, d := range b.listed.dependencies(b.source) {
+	for _, d := range b.listed.dependencies() {
 		l.isLocal[d.ImportPath] = d.Module.Path != "" && d.Module.release() == ""
 		isUnderTest := d.Module.Path != "" && (d.Module.Path == s.Module || strings.HasPrefix(s.Package+"/", d.Module.Path+"/"))
 		if s.Unoptimized && (isUnderTest || l.isLocal[d.ImportPath]) {
@@ -33,7 +33,7 @@ func (b *builder) classifyPackages() {
 // The last pattern stays, because a program has the last flag in its build information.
 func (b *builder) compilerFlags(o overlay.Options) []string {
 	flags := overlay.CompilerFlags(b.root, o)
-	mayHaveLookalikes := len(b.packages.lookalikes) > 0 || len(b.packages.isLocal) == 0 || b.source.SkipsUnlisted
+	mayHaveLookalikes := len(b.packages.lookalikes) > 0 || len(b.packages.isLocal) == 0
 	if mayHaveLookalikes || !strings.HasPrefix(b.goVersion, "go1.26") { // go test of Go 1.27 misses the pattern std
 		return flags
 	}

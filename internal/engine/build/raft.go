@@ -21,7 +21,7 @@ type raftPackage struct {
 // buildWithHooks builds a program with the hooks of its Raft libraries. A library whose hooks do not compile stays unchanged.
 func (b *builder) buildWithHooks() (*program.Executable, error) {
 	var libraries []raftPackage
-	for _, d := range b.listed.dependencies(b.source) {
+	for _, d := range b.listed.dependencies() {
 		if hooked := overlay.Raft(d.Dir, d.GoFiles); hooked != nil {
 			libraries = append(libraries, raftPackage{d, hooked})
 		}

@@ -103,11 +103,9 @@ func TestALibraryThatModulesTxtLacksIsKnown(t *testing.T) {
 	if err := os.WriteFile(dir+"/vendor/modules.txt", nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for _, isOlder := range []bool{false, true} {
-		e := mustBuild(t, Source{Dir: dir, RaftHooks: true, SkipsUnlisted: isOlder})
-		if _, isListed := e.Packages[forkPath]; !e.HasUnlisted || e.Hooked == isOlder || isListed == isOlder {
-			t.Errorf("for an older case (%t), the build gives %+v", isOlder, e)
-		}
+	e := mustBuild(t, Source{Dir: dir, RaftHooks: true})
+	if _, isListed := e.Packages[forkPath]; !e.Hooked || !isListed {
+		t.Errorf("the build gives %+v", e)
 	}
 }
 

@@ -15,7 +15,6 @@ const (
 	IgnoredOption  LimitationKind = iota // a socket option
 	RefusedOption                        // its numbers
 	RefusedSocket                        // the family and the type
-	IgnoredCall                          // a system call
 	RefusedCall                          // the same
 	NoMulticast                          // an address or an option
 	NoDNS                                // a host name

@@ -35,9 +35,6 @@ func (a *aioContext) isFull() bool {
 
 // setUpAIO is io_setup(2).
 func (p *Process) setUpAIO(c *call) int64 {
-	if !p.config.AIO {
-		return failure(linux.ENOSYS)
-	}
 	size, idAt := c.int(0), c.Args[1]
 	total := size
 	for _, a := range p.aioContexts {

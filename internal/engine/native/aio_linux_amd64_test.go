@@ -30,11 +30,6 @@ func checkFaultsOfAIO(t *testing.T, b *Binary) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	t.Run("older cases lack it", func(t *testing.T) {
-		m := newMachine(t)
-		m.config.AIO = false
-		expect(t, m, "Function not implemented")
-	})
 	t.Run("each request can pause, and runs once", func(t *testing.T) {
 		m := newMachine(t)
 		var writes []bool
@@ -74,24 +69,17 @@ func checkFaultsOfAIO(t *testing.T, b *Binary) {
 		}
 	})
 	t.Run("a synchronous write keeps only its page", func(t *testing.T) {
-		for _, c := range []struct {
-			part, kept string
-			isExact    bool
-		}{
-			{"syncsByOpen", "b", true}, {"syncsByFlag", "b", true}, {"syncsByAIO", "b", true},
-			{"syncsByOpen", "ab", false}, {"syncsByAIO", "ab", false},
-		} {
+		for _, part := range []string{"syncsByOpen", "syncsByFlag", "syncsByAIO"} {
 			m := newMachine(t)
-			m.config.ExactSyncs = c.isExact
-			m.start(c.part).finish(Exit{})
+			m.start(part).finish(Exit{})
 			var kept string
 			for _, file := range m.disk.FileStates() {
 				if file.Name == "/data/file" {
 					kept = strings.ReplaceAll(string(file.Durable), "\x00", "")
 				}
 			}
-			if kept != c.kept {
-				t.Errorf("%+v: the disk keeps %q", c, kept)
+			if kept != "b" {
+				t.Errorf("%s: the disk keeps %q", part, kept)
 			}
 		}
 	})

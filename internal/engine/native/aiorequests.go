@@ -145,7 +145,7 @@ func (r *aioRequest) change(p *Process, c *call) int64 {
 	}
 	flags := r.open.flagsWith(int(r.TransferFlags))
 	syncs := flags&linux.O_DSYNC != 0
-	if p.config.DirectWritesWait && !syncs && r.isDirect() {
+	if !syncs && r.isDirect() {
 		p.directWrites = append(p.directWrites, directWrite{request: r, bytes: slices.Clone(b)})
 		return 0
 	}

@@ -34,19 +34,10 @@ type Alone struct {
 	Memory   int64         // see Config
 	Output   io.Writer
 
-	EvenPorts      bool       // see sockets.Config
-	AIO            bool       // see Config
-	Capabilities   bool       // see Config
-	ReservesMuch   bool       // see Config
-	IgnoresCalls   bool       // see Config
-	ExactSyncs     bool       // see Config
-	CopiesStrings  bool       // see Config
-	KnowsPackages  bool       // see Config
-	RevisedSockets bool       // see sockets.Config.Revised
-	User           linux.User // owns /data, /src and Homes
-	UserName       string     // "" is user
-	Homes          []string   // see files.Config
-	Limited        linux.LimitationListener
+	User     linux.User // owns /data, /src and Homes
+	UserName string     // "" is user
+	Homes    []string   // see files.Config
+	Limited  linux.LimitationListener
 
 	ErrorOutput func([]byte)        // see Config
 	Hostname    string              // "" is n1
@@ -262,17 +253,15 @@ func (m *loneMachine) assemble(a Alone) error {
 	m.config = Config{
 		Args: append([]string{lonePath}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: cmp.Or(a.Hostname, "n1"),
 		Seed: a.Seed, Shuffle: true, Processors: a.Processors, Patience: a.Patience, Scheduler: a.Scheduler, Watcher: a.Watcher, Race: a.Race, Debug: a.Debug, Stop: a.Stop, Digest: k.Digest(),
-		Observer: a.Observer, KnowsPackages: a.KnowsPackages, AIO: a.AIO, ExactSyncs: a.ExactSyncs, Capabilities: a.Capabilities,
-		ReservesMuch: a.ReservesMuch, CopiesStrings: a.CopiesStrings, IgnoresCalls: a.IgnoresCalls,
-		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), a.date() + int64(k.Now()) },
-		Output: func(b []byte) { m.write(a.Output, b) }, ErrorOutput: a.ErrorOutput, Limited: a.Limited, Memory: a.Memory,
+		Observer: a.Observer,
+		Clock:    func() (monotonic, wall int64) { return int64(k.Now()), a.date() + int64(k.Now()) },
+		Output:   func(b []byte) { m.write(a.Output, b) }, ErrorOutput: a.ErrorOutput, Limited: a.Limited, Memory: a.Memory,
 		Files: files.New(files.Config{
 			Disk: m.disk, Alias: a.Alias, User: a.User, Homes: append([]string{"/data/", "/src/"}, a.Homes...), Limited: a.Limited,
 			Now: func() int64 { return a.date() + int64(k.Now()) },
 		}),
 		Sockets: sockets.New(sockets.Config{
-			Run: m.run, Proc: loneID, Address: address, Timer: loneSockets,
-			Revised: a.RevisedSockets, EvenPorts: a.EvenPorts, Limited: a.Limited,
+			Run: m.run, Proc: loneID, Address: address, Timer: loneSockets, Limited: a.Limited,
 			Locate: func(ip netip.Addr) sim.ProcID {
 				if ip == address {
 					return loneID

@@ -39,9 +39,6 @@ type blockedCall struct {
 	cancel      func() // ends its wait for a file lock, or nil
 }
 
-// revised reports whether calls have the corrections that would move older cases.
-func (p *Process) revised() bool { return p.config.Sockets.Revised() || p.thread != nil }
-
 // progress returns what earlier attempts of a call have left, or nil.
 func (p *Process) progress(c *call) *blockedCall {
 	for i := range p.blockedCalls {
@@ -157,7 +154,7 @@ func (p *Process) block(c *call, o *open, direction sockets.Direction, result in
 	if result != wouldBlock || !o.blocks() {
 		return result
 	}
-	if direction == sockets.Receiving && p.revised() && o.readiness()&linux.POLLRDHUP != 0 {
+	if direction == sockets.Receiving && o.readiness()&linux.POLLRDHUP != 0 {
 		return 0
 	}
 	if o.leadsToIdleChild() {
@@ -249,7 +246,7 @@ func (p *Process) writeAll(c *call, o *open, b []byte) int64 {
 }
 
 func (p *Process) writesAll(o *open, b []byte) bool {
-	return o.blocks() && len(b) > 0 && p.revised() && o.isStream()
+	return o.blocks() && len(b) > 0 && o.isStream()
 }
 
 // receiveAll is a read with MSG_WAITALL from a stream that blocks.

@@ -115,10 +115,6 @@ func (m *member) setCredential(calls int64, ids uint64) linux.Errno {
 	if calls == 0 || ids == own<<32|own && (isRoot || calls < withGroups) {
 		return 0
 	}
-	if isRoot && m.config.IgnoresCalls {
-		m.config.Limited.Note(linux.IgnoredCall, "setuid")
-		return 0
-	}
 	if isRoot {
 		m.config.Limited.Note(linux.RefusedCall, "setuid")
 	}

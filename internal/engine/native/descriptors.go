@@ -15,7 +15,7 @@ type open struct {
 	file     *files.File // these three are the description, or nil
 	socket   *sockets.Socket
 	pollable linux.Pollable
-	exact    eventSource // nil in older cases, which see only what pollable says
+	exact    eventSource // nil if pollable says all
 	behind   *imageFile  // see listBehind
 
 	path           string // of a file: as the process has named it
@@ -44,9 +44,7 @@ func (p *Process) newOpen(d linux.Description, flags int) *open {
 	o := &open{Description: d, flags: flags &^ linux.O_CLOEXEC}
 	o.file, _ = d.(*files.File)
 	o.socket, _ = d.(*sockets.Socket)
-	if p.revised() {
-		o.exact, _ = d.(eventSource)
-	}
+	o.exact, _ = d.(eventSource)
 	if o.pollable, _ = d.(linux.Pollable); o.pollable != nil {
 		o.pollable.Watch(func() { p.notice(o) })
 	}
@@ -202,12 +200,9 @@ func (p *Process) fcntl(c *call, o *open) int64 {
 	case getFlags:
 		return o.statusFlags()
 	case setPipeSize, getPipeSize:
-		if !p.revised() {
-			return failure(linux.EINVAL)
-		}
 		return pipeSize(o, command == setPipeSize && c.int(2) > sockets.PipeCapacity)
 	case setFlags:
-		if c.int(2)&async != 0 && (p.thread != nil || !p.config.IgnoresCalls) {
+		if c.int(2)&async != 0 {
 			return p.lackPart(c, "with O_ASYNC")
 		}
 		o.setFlags(o.flags&^settable | c.int(2)&settable)

@@ -71,7 +71,7 @@ type lastRefusal struct {
 }
 
 func (p *Process) beginRefusal(name string) {
-	if !p.config.IgnoresCalls && !p.binary.Runtime1 && p.config.Refused != nil && p.call.Predicted == 0 {
+	if !p.binary.Runtime1 && p.config.Refused != nil && p.call.Predicted == 0 {
 		p.last.refusal = lastRefusal{name: name, by: p.runner(), at: p.now}
 	}
 }

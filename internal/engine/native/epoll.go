@@ -124,7 +124,7 @@ func (p *Process) changeSet(set, member *open, c *call) int64 {
 		return failure(linux.EBADF)
 	}
 	e, ok := set.Description.(*epoll)
-	if _, nested := member.Description.(*epoll); !ok || set == member || nested && !p.revised() {
+	if !ok || set == member {
 		return failure(linux.EINVAL)
 	}
 	if set.isIn(member) {
@@ -175,7 +175,7 @@ func (p *Process) epollWait(c *call, set *open) int64 {
 			}
 		}
 	}
-	if len(out)/size == c.int(2) && p.revised() { // the other members come first next time
+	if len(out)/size == c.int(2) { // the other members come first next time
 		e.interests = append(e.interests[next:], e.interests[:next]...)
 	}
 	p.put(c.Args[1], out)
@@ -185,21 +185,10 @@ func (p *Process) epollWait(c *call, set *open) int64 {
 // pollResult returns the number of ready descriptors, or lets the caller wait for a change of o. A negative
 // timeout never ends. A call that is made again keeps its first timeout.
 func (p *Process) pollResult(c *call, o *open, ready, timeout int64) int64 {
-	if ready == 0 && p.revised() {
-		return p.waitFor(c, o, timeout, 0)
-	}
-	at := slices.IndexFunc(p.sleepers, func(s sleeper) bool { return s.caller == c.Caller })
-	if ready > 0 || timeout == 0 {
-		if at >= 0 {
-			p.sleepers = slices.Delete(p.sleepers, at, at+1)
-		}
+	if ready > 0 {
 		return ready
 	}
-	if at < 0 && timeout > 0 {
-		p.sleepers = append(p.sleepers, sleeper{caller: c.Caller, until: p.now + timeout, in: o})
-	}
-	o.blocked = append(o.blocked, c.Caller)
-	return later
+	return p.waitFor(c, o, timeout, 0)
 }
 
 // poll is poll(2) and ppoll(2). Its events have the numbers of those of epoll.

@@ -13,9 +13,6 @@ type callTable = [abi.SimCalls]callRow
 // familyCalls is the table of the members of a family. Servers have their own, because the arguments of a call are in the digest.
 var familyCalls callTable
 
-// These are the two tables without Config.ExactSyncs.
-var olderCalls, olderFamilyCalls callTable
-
 // fillFamilyCalls follows the filling of calls.
 func fillFamilyCalls() {
 	familyCalls = calls
@@ -30,11 +27,6 @@ func fillFamilyCalls() {
 	} {
 		familyCalls[slices.Index(names, row.names)] = row
 	}
-	olderCalls, olderFamilyCalls = calls, familyCalls
-	for _, name := range []string{"preadv2", "pwritev2"} {
-		number, row := slices.Index(names, name), callRow{names: name, serve: fails(linux.ENOSYS), level: refused("ENOSYS")}
-		olderCalls[number], olderFamilyCalls[number] = row, row
-	}
 }
 
 func onMember(serve func(*member, *call) int64) handler {
@@ -42,13 +34,8 @@ func onMember(serve func(*member, *call) int64) handler {
 }
 
 func (p *Process) table() *callTable {
-	switch isMember := p.config.member != nil && p.isGoProgram(); {
-	case isMember && p.config.ExactSyncs:
+	if p.config.member != nil && p.isGoProgram() {
 		return &familyCalls
-	case isMember:
-		return &olderFamilyCalls
-	case p.config.ExactSyncs:
-		return &calls
 	}
-	return &olderCalls
+	return &calls
 }

@@ -133,9 +133,6 @@ func (p *Process) statAt(c *call) int64 {
 }
 
 func (p *Process) putStat(at int64, s linux.Stat) int64 {
-	if p.config.IgnoresCalls {
-		s.Accessed, s.Changed = s.Modified, s.Modified
-	}
 	third, fourth, fifth := arch.modeAndOwner(s)
 	words := [...]int64{1 + int64(s.Volume), int64(s.Inode), third, fourth, fifth, 0, s.Size, files.BlockSize,
 		(s.Size + files.BlockSize - 1) / files.BlockSize * (files.BlockSize / 512),
@@ -337,7 +334,7 @@ func (p *Process) addWatch(c *call, n *files.Notifier) int64 {
 	}
 	if end, _ := p.resolve(at, true); p.inImage(end.path) != nil {
 		const allEvents, opensAndReads = 0xfff, 0x31 // IN_ACCESS, IN_CLOSE_NOWRITE, IN_OPEN
-		if events := c.Args[2] & allEvents; events&^opensAndReads == 0 && !p.config.IgnoresCalls {
+		if events := c.Args[2] & allEvents; events&^opensAndReads == 0 {
 			return failure(linux.EOPNOTSUPP)
 		}
 		return math.MaxInt32 // a watch without events, because the file never changes
@@ -464,8 +461,6 @@ func (p *Process) syncAll(c *call) int64 {
 // syncFileSystem is syncfs(2). Pipes, sockets, the files of an image and those in memory are not on the disk.
 func (p *Process) syncFileSystem(c *call, o *open) int64 {
 	switch {
-	case !p.config.ExactSyncs:
-		return p.syncAll(c)
 	case o.flags&linux.O_PATH != 0:
 		return failure(linux.EBADF)
 	case o.file == nil, withinAny(o.path, system.InMemory()...):

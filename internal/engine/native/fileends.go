@@ -18,7 +18,7 @@ func wholePages(size int64) int64 { return (size + pageSize - 1) &^ (pageSize - 
 
 // watchEnds follows each change of the mappings, or of the size of a mapped file.
 func (p *Process) watchEnds() {
-	if p.guest.hasChannel || !p.revised() {
+	if p.guest.hasChannel {
 		return
 	}
 	before := len(p.pastEnd)

@@ -23,7 +23,7 @@ const programOfHost = "RAFTSIM_TEST_CHILDREN"
 
 func startPart(t *testing.T, b *Binary, seed uint64, part string) *machine {
 	w := newWorld(t, seed)
-	w.binary, w.n1.config.Capabilities, w.n1.config.ReservesMuch = b, true, true
+	w.binary = b
 	return w.n1.start(part)
 }
 

@@ -151,9 +151,6 @@ func (f *imageFile) serve(c *call) int64 {
 // flock is flock(2), but no call can wait for the lock.
 func (f *imageFile) flock(c *call) int64 {
 	const shared, sole, noWait, unlock = 1, 2, 4, 8
-	if f.p.config.IgnoresCalls {
-		return 0
-	}
 	wanted := c.int(1) &^ (noWait | unlock)
 	conflicts := func(d descriptor) bool {
 		if d.open == nil {

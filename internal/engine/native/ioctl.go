@@ -20,11 +20,6 @@ func (p *Process) ioctl(c *call, o *open) int64 {
 			flags |= linux.O_NONBLOCK
 		}
 		o.setFlags(flags)
-	case !p.revised() && request == unread && o.socket != nil:
-		received, _ := o.socket.Peek()
-		p.putInt(c.Args[2], len(received))
-	case !p.revised():
-		return failure(linux.ENOTTY)
 	case request == unread:
 		return p.putUnread(c.Args[2], o)
 	case request == unsent && o.socket != nil:

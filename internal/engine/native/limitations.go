@@ -22,9 +22,7 @@ func (p *Process) noteFailure(row *callRow, c *call, errno linux.Errno) {
 	case row.level.support == Partial && errno == linux.EOPNOTSUPP:
 		limited.Note(linux.RefusedCall, fmt.Sprintf("%s (%s)", nameOf(c.Number), row.level.note))
 	case c.Number == sysSocket && (errno == linux.EAFNOSUPPORT || errno == linux.ESOCKTNOSUPPORT):
-		if c.int(0) != sockets.AF_INET6 || p.config.Sockets.Revised() { // package net always tries IPv6
-			limited.Note(linux.RefusedSocket, fmt.Sprintf("family %d with type %d", c.int(0), c.int(1)&^(linux.O_NONBLOCK|linux.O_CLOEXEC)))
-		}
+		limited.Note(linux.RefusedSocket, fmt.Sprintf("family %d with type %d", c.int(0), c.int(1)&^(linux.O_NONBLOCK|linux.O_CLOEXEC)))
 	case errno != linux.ENOENT || c.Caller == 0: // the runtime looks for many files
 	case c.Number == sysConnect:
 		if a, _ := sockets.ParseAddress(c.in[0]); withinAny(a.Path, "/dev", "/run", "/var/run") {

@@ -77,20 +77,13 @@ func (p *Process) mounted(name string) (tree fs.FS, inner string) {
 	case within(name, zones):
 		return p.zones(), path.Join(".", name[len(zones):])
 	case name == "/proc/self/cgroup" && p.call.Caller == 0:
-		// The runtime of each process asks. It would learn nothing, and its further calls would move stored cases.
+		// The runtime of each process asks. It would learn nothing from its further calls.
 		return nil, ""
 	}
-	tree, inner = system.KernelFor(p.factsFor(name), name[1:]), name[1:]
-	if p.config.HidesKernel == nil || p.isBasicFile(name) {
-		return tree, inner
-	}
-	if _, err := fs.Lstat(tree, inner); err == nil && p.config.HidesKernel() {
-		return nil, ""
-	}
-	return tree, inner
+	return system.KernelFor(p.factsFor(name), name[1:]), name[1:]
 }
 
-// basicFiles are those that the machines of all stored cases have had.
+// basicFiles are those that many programs read. They need no list of descriptors.
 var basicFiles = strings.Fields(`/proc/sys/net/core/somaxconn /proc/sys/kernel/hostname /proc/sys/kernel/osrelease /proc/meminfo /proc/cpuinfo
 	/proc/stat /proc/uptime /proc/loadavg /proc/self/stat /proc/self/statm /proc/self/cmdline /proc/self/exe`)
 
@@ -194,7 +187,6 @@ func (p *Process) followMounted(at place) place {
 }
 
 // programPath returns the path of the process's own program. The disk need not have it, and then only stat finds it.
-// etcd and dragonboat open it at their start, so a file that opens would move stored cases.
 func (p *Process) programPath() string {
 	if !p.isGoProgram() {
 		return p.program.file
@@ -220,7 +212,7 @@ func mountedType(name string) int64 {
 }
 
 // unpack writes the standard files of the machine, if a call with this path needs one that is missing. It leaves
-// all files that exist. In older cases, this commits ext4's journal.
+// all files that exist.
 func (p *Process) unpack(at place) {
 	name := path.Clean(at.path)
 	if !path.IsAbs(name) {
@@ -246,10 +238,7 @@ func (p *Process) unpack(at place) {
 	if !missing(last.Path) || !needs(name) && !needs(parent) {
 		return
 	}
-	put := p.config.Files.Put
-	if p.revised() {
-		put = p.config.Files.PutAsOld
-	}
+	put := p.config.Files.PutAsOld
 	for _, f := range standard {
 		if missing(f.Path) {
 			put(f.Path, []byte(f.Text), f.Mode)

@@ -77,10 +77,8 @@ func (m *mirror) Resize(size int64) {
 	case m.hasOwnFile():
 		m.p.check(m.memory.resize(size))
 		m.p.check(m.memory.erase(m.size, files.BlockSize)) // stores past the old end are lost
-	case size < m.size && m.p.revised(): // the last page must become a hole too
+	case size < m.size: // the last page must become a hole too
 		m.p.check(m.memory.erase(m.base+size, wholePages(m.size)-size))
-	case size < m.size:
-		m.p.check(m.memory.erase(m.base+size, m.size-size))
 	}
 	m.size = size
 	m.p.watchEnds()
@@ -121,9 +119,9 @@ func (p *Process) mapFile(c *call) int64 {
 	case c.Args[3]&noReplace != 0 && p.hasC(): // the guest serves the addresses that it can
 		p.addRefusal("mmap (MAP_FIXED_NOREPLACE at an address that the simulator reserves)")
 		return failure(linux.ENOMEM)
-	case c.Args[3]&(low|fixed) == low && arch == &amd64 && p.revised():
+	case c.Args[3]&(low|fixed) == low && arch == &amd64:
 		return p.lackPart(c, "with MAP_32BIT")
-	case c.Args[3]&(validate|synchronous) == validate|synchronous && !p.config.IgnoresCalls: // only persistent memory has it
+	case c.Args[3]&(validate|synchronous) == validate|synchronous: // only persistent memory has it
 		return failure(linux.EOPNOTSUPP)
 	case c.Args[4] > abi.SimFirstSegment && !p.isGoProgram():
 		return p.config.member.attach(c)
@@ -134,7 +132,7 @@ func (p *Process) mapFile(c *call) int64 {
 			p.noteCode(c, f.Node)
 			return f.mapAt(m)
 		}
-		if o.Stat().Mode&linux.ModeType == linux.ModeDevice && !p.config.IgnoresCalls {
+		if o.Stat().Mode&linux.ModeType == linux.ModeDevice {
 			return p.refuse(c, linux.ENODEV)
 		}
 		return failure(linux.ENODEV)
@@ -155,7 +153,7 @@ func (p *Process) mapFile(c *call) int64 {
 	}
 	m.mirror.users++
 	m.path = o.path
-	if !m.mirror.hasOwnFile() && p.revised() {
+	if !m.mirror.hasOwnFile() {
 		m.isCounted = !m.shared && c.Args[2]&write != 0
 		mayBecomeWritable := m.shared && m.handle.MayStore() && p.binary.memoryUse().mayProtect
 		m.writable = m.writable || mayBecomeWritable // the guest does not tell of mprotect
@@ -183,7 +181,7 @@ func (p *Process) mirrorOf(inode uint64) *mirror {
 
 // unmapFiles is munmap(2) for files.
 func (p *Process) unmapFiles(c *call) int64 {
-	if isBad := c.Args[0]%pageSize != 0 || c.Args[1] <= 0; isBad && p.revised() {
+	if c.Args[0]%pageSize != 0 || c.Args[1] <= 0 {
 		return failure(linux.EINVAL)
 	}
 	p.unmapRange(c.Args[0], c.Args[0]+wholePages(c.Args[1]))
@@ -202,14 +200,11 @@ func (p *Process) unmapRange(from, to int64) {
 	}
 }
 
-// cut removes a range from a mapping. In older cases, a mapping stays whole until one range covers it.
+// cut removes a range from a mapping.
 func (p *Process) cut(m *mapping, from, to int64) {
 	for _, rest := range [...]struct{ from, to int64 }{{from: m.at, to: from}, {from: to, to: m.at + m.size}} {
 		if rest.from >= rest.to {
 			continue
-		}
-		if !p.revised() {
-			return
 		}
 		p.mappings = slices.Insert(p.mappings, slices.Index(p.mappings, m), m.part(rest.from, rest.to-rest.from))
 	}
@@ -273,11 +268,7 @@ func (p *Process) remapFile(c *call) int64 {
 	moved := m.part(from, size)
 	moved.at = to
 	p.mappings = append(p.mappings, moved)
-	if p.revised() {
-		p.cut(m, from, from+oldSize)
-	} else if oldSize >= m.size {
-		p.unmap(m)
-	}
+	p.cut(m, from, from+oldSize)
 	p.mappingsChanged()
 	return 0
 }

@@ -14,8 +14,6 @@ func (p *Process) syncMapping(c *call) int64 {
 	from, to, flags := c.Args[0], c.Args[0]+wholePages(c.Args[1]), c.int(2)
 	hasBadFlags := flags&^(msAsync|msInvalidate|msSync) != 0 || flags&^msInvalidate == msAsync|msSync
 	switch {
-	case !p.revised(): // older cases sync the whole file
-		return p.syncSpans(c, p.mappingAt(from), nil, 0)
 	case from%pageSize != 0 || hasBadFlags:
 		return failure(linux.EINVAL)
 	case to < from:
@@ -63,7 +61,7 @@ func (p *Process) syncSpans(c *call, m *mapping, spans []disk.Span, result int64
 	}
 	for owner := range p.All {
 		for _, other := range owner.mappings {
-			if other == m || other.mirror == m.mirror && p.revised() {
+			if other.mirror == m.mirror {
 				if errno := p.storeMapping(other); errno != 0 || p.state == ended {
 					return failure(errno)
 				}

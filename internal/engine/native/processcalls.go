@@ -49,9 +49,6 @@ func onProcess(argument int, serve func(p *Process, c *call, target *Process) in
 		if target := p.processWithID(c.int(argument)); target != nil {
 			return serve(p, c, target)
 		}
-		if p.config.IgnoresCalls {
-			return serve(p, c, p)
-		}
 		return failure(linux.ESRCH)
 	}
 }
@@ -279,12 +276,9 @@ func (p *Process) closeRange(c *call) int64 {
 	return 0
 }
 
-// capabilitiesOfRoot returns those of a container, but CAP_CHOWN, CAP_SETGID and CAP_SETUID only if their calls succeed.
+// capabilitiesOfRoot returns those of a container, without CAP_CHOWN, CAP_SETGID and CAP_SETUID, whose calls fail.
 func (p *Process) capabilitiesOfRoot() uint64 {
 	const ofContainer, forOtherUsers = 0xa80425fb, 0xc1
-	if p.config.IgnoresCalls {
-		return ofContainer
-	}
 	return ofContainer &^ forOtherUsers
 }
 
@@ -292,7 +286,6 @@ func (p *Process) capabilitiesOfRoot() uint64 {
 func (p *Process) askAboutCapability(c *call) (result int64, isAbout bool) {
 	const readBound, getSecureBits, ambient, isSet, lastCapability = 23, 27, 47, 1, 40
 	switch option := c.int(0); {
-	case !p.config.Capabilities:
 	case option == readBound && uint64(c.Args[1]) > lastCapability:
 		return failure(linux.EINVAL), true
 	case option == readBound:
@@ -306,9 +299,6 @@ func (p *Process) askAboutCapability(c *call) (result int64, isAbout bool) {
 // capabilities is capget(2).
 func (p *Process) capabilities(c *call) int64 {
 	const oldest, second, newest = 0x19980330, 0x20071026, 0x20080522
-	if !p.config.Capabilities {
-		return failure(linux.ENOSYS)
-	}
 	var sets [6 * 4]byte // the effective, permitted and inheritable set; first their lower halves
 	if p.user() == linux.Root {
 		le.PutUint64(sets[:], p.capabilitiesOfRoot()<<32|p.capabilitiesOfRoot())

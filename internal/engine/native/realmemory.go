@@ -85,7 +85,7 @@ func (p *Process) realBytes(from, to int64) (mapped, writable int64) {
 // checkProtection refuses to lose the stores in a mapping that has become writable without the host's knowledge.
 func (p *Process) checkProtection(m *mapping) {
 	isReadOnly := m.shared && !m.writable
-	if !isReadOnly || p.guest.hasChannel || !p.revised() {
+	if !isReadOnly || p.guest.hasChannel {
 		return
 	}
 	if _, writable := p.realBytes(m.at, m.at+m.size); writable > 0 {

@@ -77,12 +77,8 @@ func isLaterCall(c *call) bool {
 	return nameOf(c.Number) == "capget" || nameOf(c.Number) == "close_range"
 }
 
-// refuse lets a call fail because the simulator lacks its effect. With Config.IgnoresCalls, it returns 0.
+// refuse lets a call fail because the simulator lacks its effect.
 func (p *Process) refuse(c *call, errno linux.Errno) int64 {
-	if p.config.IgnoresCalls {
-		p.config.Limited.Note(linux.IgnoredCall, nameOf(c.Number))
-		return 0
-	}
 	p.config.Limited.Note(linux.RefusedCall, nameOf(c.Number))
 	p.addRefusal(nameOf(c.Number))
 	return failure(errno)

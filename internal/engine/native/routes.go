@@ -15,8 +15,6 @@ const afNetlink, netlinkPort = 16, 100
 type routes struct {
 	device
 	address netip.Addr
-	hidden  func() bool // Config.HidesKernel
-	hasIPv6 bool
 	answer  []byte
 }
 
@@ -40,7 +38,7 @@ func (p *Process) routesCall(c *call, r *routes) int64 {
 		p.putSized(c.Args[4], c.Args[5], c.in[0], name)
 		return n
 	case sysSendmsg, sysRecvmsg:
-		if !p.revised() || len(c.in[0]) == 0 {
+		if len(c.in[0]) == 0 {
 			break
 		}
 		if c.Number == sysSendmsg {
@@ -116,10 +114,10 @@ func (r *routes) Write(request []byte) (int, linux.Errno) {
 		}
 	}
 	wantsIPv6 := request[16] == sockets.AF_UNSPEC || request[16] == sockets.AF_INET6
-	if le.Uint16(request[4:]) == getAddresses && wantsIPv6 && r.hasIPv6 {
+	if le.Uint16(request[4:]) == getAddresses && wantsIPv6 {
 		add(address, attribute(le.AppendUint32([]byte{sockets.AF_INET6, 128, 0, 0}, 1), 1, netip.IPv6Loopback().AsSlice()))
 	}
-	if le.Uint16(request[4:]) == getRoutes && request[16] <= 2 && (r.hidden == nil || !r.hidden()) {
+	if le.Uint16(request[4:]) == getRoutes && request[16] <= 2 {
 		for _, found := range r.find(request) {
 			add(route, r.encode(found))
 		}

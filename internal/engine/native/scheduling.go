@@ -14,9 +14,6 @@ type scheduling struct {
 // ofOneProcess makes the handler of a call whose first argument says that the second one names a process, and not a group or a user.
 func ofOneProcess(which int, serve func(p *Process, c *call, target *Process) int64) handler {
 	return func(p *Process, c *call) int64 {
-		if c.int(0) != which && p.config.IgnoresCalls {
-			return serve(p, c, p)
-		}
 		if c.int(0) != which {
 			return p.refuse(c, linux.EINVAL)
 		}
@@ -69,7 +66,7 @@ func setPolicy(p *Process, c *call, target *Process) int64 {
 
 // setParameters is sched_setparam(2). Only real-time policies have a priority.
 func setParameters(p *Process, c *call, _ *Process) int64 {
-	if !p.config.IgnoresCalls && le.Uint32(p.fetch(c.Args[1], 4)) != 0 {
+	if le.Uint32(p.fetch(c.Args[1], 4)) != 0 {
 		return failure(linux.EINVAL)
 	}
 	return 0
@@ -83,9 +80,6 @@ func getAffinity(p *Process, c *call, target *Process) int64 {
 }
 
 func setAffinity(p *Process, c *call, target *Process) int64 {
-	if p.config.IgnoresCalls {
-		return 0
-	}
 	var mask [8]byte
 	copy(mask[:], p.fetch(c.Args[2], min(c.Args[1], int64(len(mask)))))
 	if word(mask[:], 0)&target.allProcessors() == 0 {

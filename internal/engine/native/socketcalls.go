@@ -23,7 +23,7 @@ func socketFlags(flags int) int { return linux.O_RDWR | flags&linux.O_NONBLOCK }
 
 func (p *Process) socket(c *call) int64 {
 	if c.int(0) == afNetlink && c.int(2) == 0 {
-		r := &routes{hidden: p.config.HidesKernel, address: p.config.Sockets.Address(), hasIPv6: p.config.Sockets.Revised()}
+		r := &routes{address: p.config.Sockets.Address()}
 		return p.install(p.newOpen(r, socketFlags(c.int(1))), 0, c.int(1))
 	}
 	s, errno := p.config.Sockets.Socket(c.int(0), c.int(1), c.int(2))
@@ -44,10 +44,6 @@ func (p *Process) takeNoTime(c *call) {
 }
 
 func (p *Process) setOption(c *call, o *open) int64 {
-	const levelSocket, zeroCopy = 1, 60
-	if p.config.IgnoresCalls && c.int(1) == levelSocket && c.int(2) == zeroCopy {
-		return p.refuse(c, linux.ENOPROTOOPT)
-	}
 	errno := o.socket.SetOption(c.int(1), c.int(2), c.in[0])
 	if errno == 0 && sockets.IsOnlyIPv6(c.int(1), c.int(2)) {
 		p.takeNoTime(c)
@@ -92,7 +88,7 @@ func (p *Process) connect(c *call, o *open) int64 {
 			return result
 		}
 		errno = linux.EINPROGRESS // at the timeout
-	case errno == linux.EAGAIN && o.blocks() && p.revised(): // the listener of a Unix socket is full
+	case errno == linux.EAGAIN && o.blocks(): // the listener of a Unix socket is full
 		return p.waitToTransfer(c, &p.anything, o.timeout(sockets.Sending))
 	case again && errno == linux.EISCONN:
 		errno = 0
@@ -107,7 +103,7 @@ func (p *Process) accept(c *call, o *open) int64 {
 		// After a shutdown, block returns 0.
 		return cmp.Or(p.block(c, o, sockets.Receiving, failure(errno)), failure(linux.EINVAL))
 	}
-	if !s.IsTCP() && p.revised() {
+	if !s.IsTCP() {
 		p.retry(&p.anything) // see connect
 	}
 	p.hasAccepted = true
@@ -167,11 +163,11 @@ func (p *Process) send(c *call, o *open, envelope sockets.Envelope, b, address [
 	}
 	var n int64
 	switch waits := flags&msgDontWait == 0; {
-	case flags&msgUrgent != 0 && p.revised():
+	case flags&msgUrgent != 0:
 		return p.lackPart(c, "with MSG_OOB")
-	case flags&msgFastOpen != 0 && p.revised(): // as with tcp_fastopen = 0
+	case flags&msgFastOpen != 0: // as with tcp_fastopen = 0
 		return failure(linux.EOPNOTSUPP)
-	case flags&msgMore != 0 && o.socket.IsUDP() && !p.config.IgnoresCalls: // it would join datagrams
+	case flags&msgMore != 0 && o.socket.IsUDP(): // it would join datagrams
 		return p.refuse(c, linux.EOPNOTSUPP)
 	case waits && (len(address) == 0 || o.socket.IsTCP()) && p.writesAll(o, b):
 		n = p.writeAll(c, o, b)
@@ -262,9 +258,6 @@ func (p *Process) gatherParts(parts [][2]int64, b []byte) []byte {
 }
 
 func (p *Process) receive(c *call, o *open, b []byte, flags int) (n int64, from sockets.Address, cut bool) {
-	if !p.revised() {
-		flags &= sockets.MSG_PEEK | msgDontWait
-	}
 	switch {
 	case flags&msgUrgent != 0 && o.isStream(): // no urgent data has arrived
 		return failure(linux.EINVAL), from, false

@@ -7,7 +7,7 @@ import (
 )
 
 // socketFiles implements sockets.Names. As on Linux, a socket file outlasts its process, and the path is taken until a
-// program removes it. In older cases it is an empty regular file.
+// program removes it.
 type socketFiles struct{ p *Process }
 
 func (s socketFiles) Create(path string, mode uint32) (uint64, linux.Errno) {
@@ -16,16 +16,7 @@ func (s socketFiles) Create(path string, mode uint32) (uint64, linux.Errno) {
 	if errno = cmp.Or(errno, s.p.refusesName(at)); errno != 0 {
 		return 0, errno
 	}
-	path = at.path
-	if s.p.config.Sockets.Revised() {
-		return s.p.config.Files.MakeSocket(s.p.directory, path, mode)
-	}
-	f, errno := s.p.config.Files.Open(s.p.directory, path, linux.O_CREAT|linux.O_EXCL, 0o777)
-	if errno != 0 {
-		return 0, errno
-	}
-	defer f.Close()
-	return f.Stat().Inode, 0
+	return s.p.config.Files.MakeSocket(s.p.directory, at.path, mode)
 }
 
 func (s socketFiles) Find(path string) (uint64, linux.Errno) {

@@ -18,14 +18,11 @@ func TestTheFileOfAUnixSocketOutlastsItsProcess(t *testing.T) {
 	}
 }
 
-func TestIPv6MovesNoTime(t *testing.T) {
-	listen := func(revision int) []string {
-		var output strings.Builder
-		_, _, err := Alone{Args: []string{"listen"}, RevisedSockets: revision == 2, Limit: time.Minute, Output: &output}.Run(newWorld(t, 1).binary)
-		check(t, err)
-		return strings.Fields(output.String())
-	}
-	if old, now := listen(1), listen(2); old[0] != "0.0.0.0:80" || now[0] != "[::]:80" || old[1] != now[1] {
-		t.Errorf("revision 1 has %v, and revision 2 has %v", old, now)
+func TestAListenerWithoutAnAddressTakesIPv6(t *testing.T) {
+	var output strings.Builder
+	_, _, err := Alone{Args: []string{"listen"}, Limit: time.Minute, Output: &output}.Run(newWorld(t, 1).binary)
+	check(t, err)
+	if got := output.String(); !strings.HasPrefix(got, "[::]:80 ") {
+		t.Errorf("it listens at %s", got)
 	}
 }

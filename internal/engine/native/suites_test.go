@@ -175,8 +175,7 @@ func (s suite) moduleFiles(t *testing.T, binary *Binary, test string) (files []F
 // inside runs a test binary on a new machine. It is as patient as simrun test.
 func inside(t *testing.T, binary *Binary, seed uint64, files []File, args ...string) (string, Exit) {
 	var output strings.Builder
-	exit, _, err := Alone{Seed: seed, Args: args, Files: files, Limit: 11 * time.Minute, Patience: time.Minute, Output: &output,
-		RevisedSockets: true}.Run(binary)
+	exit, _, err := Alone{Seed: seed, Args: args, Files: files, Limit: 11 * time.Minute, Patience: time.Minute, Output: &output}.Run(binary)
 	check(t, err)
 	return output.String(), exit
 }

@@ -239,8 +239,6 @@ func (p *Process) alarm(c *call) int64 {
 func (p *Process) useIntervalTimer(c *call) int64 {
 	const setitimer, timers = 38, 3
 	switch which := c.int(0); {
-	case c.Number == setitimer && !p.revised():
-		return 0
 	case which < 0 || which >= timers:
 		return failure(linux.EINVAL)
 	case c.Number == setitimer:

@@ -62,8 +62,5 @@ func (p *Process) writeWithFlags(c *call, o *open) int64 {
 // syncWritten begins the sync that ends a write with O_DSYNC or O_SYNC among its flags.
 func (p *Process) syncWritten(f *files.File, flags int, done func(linux.Errno)) linux.Errno {
 	dataOnly := flags&linux.O_SYNC != linux.O_SYNC
-	if !p.config.ExactSyncs {
-		return f.Sync(dataOnly, done)
-	}
 	return f.SyncWritten(dataOnly, done)
 }

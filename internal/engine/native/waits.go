@@ -65,8 +65,7 @@ func (p *Process) await(c *call, result int64, start func(done func(linux.Errno)
 // sleeper is a call that returns 0 at a time.
 type sleeper struct {
 	caller, until int64
-	in            *open // in which the caller is also blocked, or nil
-	retries       bool  // the caller then makes its call again
+	retries       bool // the caller then makes its call again
 }
 
 func (p *Process) wakeSleepers() {
@@ -78,10 +77,7 @@ func (p *Process) wakeSleepers() {
 		}
 		if s.retries {
 			p.wake(s.caller, abi.SimRetry, 0)
-		} else if s.in == nil {
-			p.wake(s.caller, abi.SimReturn, 0)
-		} else if i := slices.Index(s.in.blocked, s.caller); i >= 0 {
-			s.in.blocked = slices.Delete(s.in.blocked, i, i+1)
+		} else {
 			p.wake(s.caller, abi.SimReturn, 0)
 		}
 		return true

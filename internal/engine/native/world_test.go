@@ -74,8 +74,8 @@ func (w *world) add(id sim.ProcID, seed uint64) *machine {
 	m, k := &machine{w: w, id: id}, &w.run.Kernel
 	m.disk = disk.New(k, id, disk.Options{EventKind: stage.EventSync, SyncLatency: time.Millisecond})
 	m.config = Config{
-		Dir: "/data", Hostname: fmt.Sprint("n", id), Env: []string{"A=b"}, Seed: seed, Shuffle: true, AIO: true, DirectWritesWait: true,
-		ExactSyncs: true, CopiesStrings: true, Digest: k.Digest(),
+		Dir: "/data", Hostname: fmt.Sprint("n", id), Env: []string{"A=b"}, Seed: seed, Shuffle: true,
+		Digest: k.Digest(),
 		Clock:  func() (int64, int64) { return int64(k.Now()), int64(k.Now().Add(m.step)) + 1_798_761_600e9 },
 		Output: func(b []byte) { m.output.Write(b) },
 		Files: files.New(files.Config{
@@ -83,7 +83,7 @@ func (w *world) add(id sim.ProcID, seed uint64) *machine {
 			Moment: func(op files.Op) bool { return m.moment == nil || m.moment(op) },
 		}),
 		Sockets: sockets.New(sockets.Config{
-			Run: &w.run, Proc: id, Address: netip.AddrFrom4([4]byte{10, 0, 0, byte(id)}), Timer: socketTimer, Revised: true,
+			Run: &w.run, Proc: id, Address: netip.AddrFrom4([4]byte{10, 0, 0, byte(id)}), Timer: socketTimer,
 			Locate: func(ip netip.Addr) sim.ProcID {
 				if b := ip.As4(); b[0] == 10 && b[3] <= 2 {
 					return sim.ProcID(b[3])

@@ -9,14 +9,8 @@ type Executable struct {
 	Zones    string // the path of the zoneinfo.zip of its Go toolchain
 	Runtime1 bool   // it has the overlay of older cases
 	C        CTools `json:",omitzero"` // zero for a program without C
-	// TwoGodebugs says that the GODEBUG defaults of its source depend on behaviour.Behaviour.OwnGodebug.
-	TwoGodebugs bool
 	// Packages has each Go package outside the standard library. It says whether its source is in a local folder, and not in a release.
 	Packages map[string]bool `json:",omitempty"`
-	// HasLookalikes says that the program depends on build.Source.GuessesPackages.
-	HasLookalikes bool `json:",omitempty"`
-	// HasUnlisted says that it depends on build.Source.SkipsUnlisted.
-	HasUnlisted bool `json:",omitempty"`
 	// Module is the module under test. In a local folder, its Version is "" unless the user has named one.
 	Module, Version string
 	// CoverFolders has the source folder of each package, by import path. It is nil without coverage counters.

@@ -1,5 +1,5 @@
-// Package origin names the source and the tools from which a system under test was built. An origin is for people: no
-// binary, run, build identity or verdict depends on it.
+// Package origin names the source and the tools from which a system under test was built. No binary, run or build identity
+// depends on it. A replay calls no bug fixed while the origin shows the same source.
 package origin
 
 import (
@@ -83,6 +83,12 @@ func Parse(line string) (o Origin) {
 
 // NamesSource reports whether the origin has more than the versions of tools.
 func (o Origin) NamesSource() bool { return o.Commit != "" || o.Module != "" }
+
+// HasSourceOf reports whether two origins certainly name the same source.
+func (o Origin) HasSourceOf(other Origin) bool {
+	o.Go, o.Raftsim = other.Go, other.Raftsim
+	return o.NamesSource() && !o.Changed && o == other
+}
 
 // Title begins the line of a seed file. That line is in the part for people, so a commit does not make another case.
 const Title = "Origin: "

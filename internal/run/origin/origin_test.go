@@ -75,3 +75,21 @@ func TestCheckouts(t *testing.T) {
 	t.Setenv("PATH", "")
 	want("main", "", false)
 }
+
+func TestOnlyACleanCommitOrAReleaseNamesTheSameSource(t *testing.T) {
+	then := Origin{Commit: "a", Module: "db@v1", Go: "go1.26", Raftsim: "v1"}
+	now := Origin{Commit: "a", Module: "db@v1", Go: "go1.27", Raftsim: "v2"}
+	if !then.HasSourceOf(now) {
+		t.Error("other tools count as another source")
+	}
+	for _, other := range []Origin{{Commit: "b", Module: "db@v1"}, {Commit: "a", Module: "db@v2"}, {Commit: "a", Module: "db@v1", Changed: true}} {
+		if then.HasSourceOf(other) {
+			t.Errorf("%v counts as the same source", other)
+		}
+	}
+	for _, unknown := range []Origin{{Go: "go1.27"}, {Commit: "a", Changed: true}} {
+		if unknown.HasSourceOf(unknown) {
+			t.Errorf("%v cannot tell its source", unknown)
+		}
+	}
+}

@@ -50,6 +50,7 @@ type Setup struct {
 	Overrides []sim.Disturbance
 	CheckOnce bool
 	Record    bool
+	List      bool // see sim.FatesConfig
 	Bounds    sim.Bounds
 	Tracer    sim.Tracer
 	Events    *record.Writer      // may be nil
@@ -74,7 +75,7 @@ func (r *Run) Reset(v *sim.Vocabulary, world sim.World, s Setup) error {
 	tracer, _ := s.Tracer.(sim.DisturbanceTracer)
 	err := r.Fates.Reset(sim.FatesConfig{
 		Tracer: tracer, Vocabulary: v, Noisy: s.Noisy, Seed: s.Seed, Noise: s.Noise, Masks: s.Masks, Overrides: s.Overrides,
-		CloseAt: sim.Time(s.Window), Grace: sim.Time(s.Grace), CheckOnce: s.CheckOnce, Record: s.Record,
+		CloseAt: sim.Time(s.Window), Grace: sim.Time(s.Grace), CheckOnce: s.CheckOnce, Record: s.Record, List: s.List,
 		Subjects: s.Subjects,
 	})
 	if err != nil {
@@ -203,7 +204,7 @@ func (r *Run) Disturbances(s *Setup) (fates [256]sim.Count, recorded []sim.Distu
 	for _, spec := range r.Vocabulary.Specs() {
 		fates[spec.Purpose] = r.Fates.Counts(spec.Purpose)
 	}
-	if s.Record {
+	if s.Record || s.List {
 		recorded = r.Fates.Recorded()
 	}
 	for i := range s.Overrides {

@@ -49,18 +49,16 @@ func TestNewSeedFileHasOneLineForItsBehaviour(t *testing.T) {
 func TestProgramsFollowTheParsedSeedFile(t *testing.T) {
 	const file = "-- case.toml --\nversion = 1\nscenario = 'calm'\nseed = 1\nbase = 'calm'\nworkload.application = 'native'\n%s\n-- overrides --\n"
 	s := uncompiled(t)
-	for keys, want := range map[string]variant{
-		"# runtime = 2":                         {runtime1: true, outerGodebug: true, unhooked: true, guessesPackages: true},
-		"run = { runtime = 2, revision = 2 }":   {unhooked: true, guessesPackages: true},
-		"[Run]\r\n'Runtime' = 0x2":              {outerGodebug: true, unhooked: true, guessesPackages: true},
-		"run.behaviour = 1":                     {unhooked: true, guessesPackages: true},
-		"run.behaviour = 3":                     {},
-		"run = { revision = 0, behaviour = 3 }": {outerGodebug: true},
+	for keys, want := range map[string]bool{
+		"# runtime = 2":                        true,
+		"run = { runtime = 2, revision = 2 }":  false,
+		"[Run]\r\n'Runtime' = 0x2":             false,
+		"run.behaviour = 1":                    false,
+		"run = { runtime = 1, behaviour = 3 }": true,
 	} {
-		want.skipsUnlisted = true
-		s.PreferVariantOf(fmt.Sprintf(file, keys))
-		if s.variant != want {
-			t.Errorf("%q gives %+v, want %+v", keys, s.variant, want)
+		s.PreferRuntimeOf(fmt.Sprintf(file, keys))
+		if s.runtime1 != want {
+			t.Errorf("%q gives runtime 1: %t, want %t", keys, s.runtime1, want)
 		}
 	}
 	_, err := catalogueOf(t, s).ParseSeedFile("a.seed", fmt.Appendf(nil, file, fmt.Sprint("run.behaviour = ", behaviour.Newest+1)))

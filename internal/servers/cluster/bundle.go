@@ -137,15 +137,7 @@ func (p *packer) add(ctx context.Context, s *System) error {
 
 func (p *packer) compile(ctx context.Context, s *System) error {
 	s.supplier = p
-	if err := s.Compile(ctx); err != nil {
-		return err
-	}
-	for _, older := range []variant{{outerGodebug: true}, {unhooked: true}, {outerGodebug: true, unhooked: true}} { // for stores and older cases
-		if _, err := s.inVariant(older); err != nil {
-			return err
-		}
-	}
-	return nil
+	return s.Compile(ctx)
 }
 
 // addFirstCovered adds the builds that --cover needs if --faults permits no upgrade.
@@ -187,18 +179,7 @@ func (p *packer) program(ctx context.Context, name string, source build.Source) 
 	}
 	packed := p.writer.AddProgram(name, b.Executable)
 	source.Dir = cmp.Or(p.modules[source.Dir], source.Dir)
-	// The program also stands for the other variants that give the same one.
-	for _, hooks := range []bool{source.RaftHooks, b.Hooked} {
-		same := source
-		same.RaftHooks = hooks
-		for _, same.OuterGodebug = range valuesOf(source.OuterGodebug, b.TwoGodebugs) {
-			for _, same.GuessesPackages = range valuesOf(source.GuessesPackages, b.HasLookalikes) {
-				for _, same.SkipsUnlisted = range valuesOf(source.SkipsUnlisted, b.HasUnlisted) {
-					p.Programs[keyOf(same)] = packed
-				}
-			}
-		}
-	}
+	p.Programs[keyOf(source)] = packed
 	return b, nil
 }
 
@@ -273,12 +254,4 @@ func (b *Bundled) lacks(s build.Source) error {
 	}
 	return fmt.Errorf("the bundle has no build of %s: it has %s; use those flags, or make another bundle",
 		cmp.Or(s.Version, "the folder "+cmp.Or(s.Checkout, s.Dir)), b.bundle.Subject)
-}
-
-// valuesOf returns the values of a field of a source that give one program.
-func valuesOf(field, matters bool) []bool {
-	if matters {
-		return []bool{field}
-	}
-	return []bool{false, true}
 }

@@ -176,24 +176,20 @@ func TestSeedsHitChildrenAndRepeat(t *testing.T) {
 func TestStartsThatFaultsRepeatAreNotEndlessWork(t *testing.T) {
 	s := serverWithChildren(t)("slow", "", `work = "20ms"`)
 	cat := catalogueOf(t, s)
-	for version, want := range map[string]string{"behaviour = 8": "BOUND/busy-without-answers", "behaviour = 9": ""} {
-		text := strings.Replace(seedFile(s, time.Second, "crash-at n1 #0 = at 11ms for 1ms"), "runtime = 2", version, 1)
-		file, err := cat.ParseSeedFile("test.seed", []byte(text))
-		if err != nil {
-			t.Fatal(err)
-		}
-		recorded(t, cat, file.Case).ends(t, want, "")
+	file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, time.Second, "crash-at n1 #0 = at 11ms for 1ms")))
+	if err != nil {
+		t.Fatal(err)
 	}
+	recorded(t, cat, file.Case).ends(t, "", "")
 }
 
 func TestProcessesAreTreatedAsOnLinux(t *testing.T) {
 	const power, kill, pause = "power-at n1 #0 = at 300ms for 10ms", "crash-at n1 #0 = at 100ms for 10ms", "pause n1 #0 = at 300ms for 10ms"
-	const newIDs = "new-id n1 t2 = yes\nnew-id n1 t3 = yes"
 	server := serverWithChildren(t)
 	stale, polls := server("stale", "", ""), server("polls", "", "")
-	play(t, stale, newIDs, kill, power, "same-id n1 = yes").ends(t, "CRASH/program-ended", "already running")
-	play(t, stale, newIDs, kill, "same-id n1 = yes").ends(t, "", "")
-	play(t, stale, newIDs, power).ends(t, "", "")
+	play(t, stale, kill, power, "same-id n1 = yes").ends(t, "CRASH/program-ended", "already running")
+	play(t, stale, kill, "same-id n1 = yes").ends(t, "", "")
+	play(t, stale, power).ends(t, "", "")
 	play(t, polls, pause, "interrupt n1 = yes").ends(t, "CRASH/program-ended", "Interrupted system call")
 	play(t, polls, pause).ends(t, "", "")
 }

@@ -24,7 +24,7 @@ func (s *System) Configuration() string {
 
 // entryOf returns where the cache keeps the result of a check of these programs with this configuration.
 func entryOf[T any](s *System, check string) cache.Entry[T] {
-	hashCoversNewCases := s.others != nil && s.variant == variant{} && s.deferred == nil
+	hashCoversNewCases := s.other != nil && !s.runtime1 && s.deferred == nil
 	if !hashCoversNewCases || s.isObserved() {
 		return cache.Entry[T]{}
 	}
@@ -72,12 +72,7 @@ func (s *System) serversAssert() bool {
 	})
 }
 
-// hashOfPrograms hashes the programs of older cases: with their GODEBUG defaults, and without hooks. Stores have such hashes,
-// and would take a new hash of the same source for a fix.
 func (s *System) hashOfPrograms(serverArgs []string, roles []*clusterfile.Role) string {
-	if older, err := s.inVariant(variant{runtime1: s.runtime1, outerGodebug: true, unhooked: true, guessesPackages: true, skipsUnlisted: true}); err == nil {
-		s = older
-	}
 	all := sha256.New()
 	fmt.Fprintf(all, "%q", serverArgs)
 	if slices.Contains(roles, s.file.Servers[0]) {

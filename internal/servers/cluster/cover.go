@@ -98,7 +98,7 @@ func (s *System) compileUncovered(ctx context.Context, r *clusterfile.Role, sour
 func (s *System) Coverage() (*coverage.Result, error) {
 	var programs []*coverage.Program
 	for _, r := range s.file.UnderTest() {
-		for _, system := range s.compiledVariants() {
+		for _, system := range s.compiledRuntimes() {
 			for _, b := range system.binaries[r] {
 				if b.Coverage != nil {
 					programs = append(programs, b.Coverage)

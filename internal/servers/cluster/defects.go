@@ -42,7 +42,7 @@ func (w *world) ranInOldRead(v *checker.Violation) []string {
 // each module may be one.
 func (s *System) addCode(f *defects.Finding, r *clusterfile.Role) {
 	f.Libraries = append(f.Libraries, s.librariesOf(r)...)
-	if len(f.Libraries) == 0 && !s.unhooked {
+	if len(f.Libraries) == 0 && !s.runtime1 {
 		return
 	}
 	info, err := buildinfo.ReadFile(s.binaries[r][0].Path)
@@ -51,7 +51,7 @@ func (s *System) addCode(f *defects.Finding, r *clusterfile.Role) {
 	}
 	for _, module := range info.Deps {
 		f.Modules = append(f.Modules, module.Path)
-		if s.unhooked {
+		if s.runtime1 {
 			f.Libraries = append(f.Libraries, program.RaftLibrary{Path: module.Path, Version: module.Version})
 		}
 	}

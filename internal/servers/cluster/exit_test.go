@@ -27,10 +27,7 @@ func TestProcessesGetTheirSettings(t *testing.T) {
 
 func TestProcessIDs(t *testing.T) {
 	s := systemOf(t, "log-id", "#faults", "survives = ['kill']")
-	if same := play(t, s, restart).events("n1", kind.Log, "has the id 100"); len(same) != 2 {
-		t.Errorf("without the line new-id, %d lives have the first id", len(same))
-	}
-	play(t, s, restart, "new-id n1 t2 = yes").wrote(t, "n1", "has the id 137")
+	play(t, s, restart).wrote(t, "n1", "has the id 137")
 	cat := catalogueOf(t, s)
 	for seed := range uint64(20) {
 		c, err := cat.Case("mixed", seed+1)
@@ -50,20 +47,22 @@ func TestProcessIDs(t *testing.T) {
 	t.Error("no seed restarts a server")
 }
 
-func TestOlderCasesLackTheFilesOfTheKernel(t *testing.T) {
+func TestTheLinesOfOlderCasesChangeNothing(t *testing.T) {
 	s := systemOf(t, "log-id")
-	play(t, s).wrote(t, "n1", "reads /proc: false")
-	play(t, s, "kernel-files = yes").wrote(t, "n1", "reads /proc: true")
+	without := play(t, s, restart)
+	without.wrote(t, "n1", "reads /proc: true")
+	if with := play(t, s, restart, "kernel-files = yes", "new-boot = yes", "new-id n1 t2 = yes", "drawn-clock = yes"); with.Digest != without.Digest {
+		t.Error("the lines have changed the run")
+	}
 }
 
 func TestOnlyAPowerLossIsABoot(t *testing.T) {
 	const loss = "power-at n1 #0 = at 1200ms for 100ms"
 	s := systemOf(t, "log-boot")
-	r := play(t, s, restart, loss, "new-boot = yes")
+	r := play(t, s, restart, loss)
 	r.wrote(t, "n1", "has a mark: true, and has been up for 4600.")
 	r.first(t, "n1", kindForgot, "/dev/shm/mark")
 	r.wrote(t, "n1", "has a mark: false, and has been up for 0.")
-	play(t, s, loss).wrote(t, "n1", "has a mark: false, and has been up for 4601.")
 }
 
 func TestOrderOfStart(t *testing.T) {

@@ -65,12 +65,9 @@ func TestFaultsBite(t *testing.T) {
 func TestScheduleDrawsTheClock(t *testing.T) {
 	s := systemOf(t, "tells-time")
 	timeWith := func(lines ...string) string { return play(t, s, lines...).first(t, "n2", kind.Log, "the time is").Text }
-	const drawn, one, other = "drawn-clock = yes", "schedule n1 t1 = 1", "schedule n1 t1 = 2"
-	if a, b := timeWith(drawn, one), timeWith(drawn, other); a == b {
+	const one, other = "schedule n1 t1 = 1", "schedule n1 t1 = 2"
+	if a, b := timeWith(one), timeWith(other); a == b {
 		t.Errorf("with both schedules, %s", a)
-	}
-	if a, b := timeWith(one), timeWith(other); a != b {
-		t.Errorf("an older case must keep its clock: %q, and %q", a, b)
 	}
 }
 
@@ -134,15 +131,15 @@ func TestMaxDownLimitsEachWayToStopAServer(t *testing.T) {
 func TestReadErrorsEndWithTheFaults(t *testing.T) {
 	s := systemOf(t, "")
 	cat := catalogueOf(t, s)
-	text := seedFile(s, time.Second, "read-errors n1 #0 = at 400ms for 1h running", "crash-at n1 #0 = at 900ms for 1s")
-	for version, fails := range map[string]bool{"behaviour = 4": true, "behaviour = 5": false} {
-		file, err := cat.ParseSeedFile("test.seed", []byte(strings.Replace(text, "runtime = 2", version, 1)))
+	for down, fails := range map[string]bool{"10ms": true, "1s": false} {
+		text := seedFile(s, time.Second, "read-errors n1 #0 = at 400ms for 1h running", "crash-at n1 #0 = at 900ms for "+down)
+		file, err := cat.ParseSeedFile("test.seed", []byte(text))
 		if err != nil {
 			t.Fatal(err)
 		}
 		res := mustRun(t, scenarios.NewRunner(cat), file.Case, scenarios.RunOptions{})
 		if (res.Counts.Disk.ReadErrors > 0) != fails {
-			t.Errorf("with %s, %d reads fail after the faults", version, res.Counts.Disk.ReadErrors)
+			t.Errorf("with a start after %s, %d reads fail", down, res.Counts.Disk.ReadErrors)
 		}
 	}
 }

@@ -52,10 +52,7 @@ func (n *node) runAlone(s *clusterfile.Step) error {
 	var unkept error
 	alone := native.Alone{
 		Seed: seed.Sum64(), Args: n.expandAll(s.Args), Env: n.withUsualEnv(n.envOfStep(s)), Hostname: stage.NameOf(n.Proc), Date: w.file.Date,
-		Limit: s.Timeout, Patience: w.system.patience, Output: &printed, ErrorOutput: printed.AddError, RevisedSockets: w.switches.RevisedSockets,
-		EvenPorts: w.switches.EvenPorts, AIO: w.switches.AIO, ExactSyncs: w.switches.ExactSyncs,
-		Capabilities: w.switches.Capabilities, ReservesMuch: w.switches.ReservesMuch, CopiesStrings: w.switches.CopiesStrings,
-		IgnoresCalls: !w.switches.RefusesCalls,
+		Limit: s.Timeout, Patience: w.system.patience, Output: &printed, ErrorOutput: printed.AddError,
 	}
 	alone.User, alone.UserName, alone.Homes = n.user(), n.role.User, n.homes()
 	for _, f := range n.ownFiles() {

@@ -35,7 +35,7 @@ func (o owner) Logs(line []byte) { o.life.watch.Logs(line) }
 
 func (o owner) Writes(line output.Line) {
 	l, cue := o.life, line.Text
-	if len(line.Text) != len(line.Raw) && (!o.world.switches.CleanLines || o.role.MatchesColours()) {
+	if len(line.Text) != len(line.Raw) && o.role.MatchesColours() {
 		cue = line.Raw
 	}
 	if !o.isClient() {

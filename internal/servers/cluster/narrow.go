@@ -23,7 +23,7 @@ func (s *System) Draws() string {
 }
 
 // SearchVersion returns the version of the search with which the seeds draw. Each version of the behaviour counts as a further one.
-func (*System) SearchVersion() int { return behaviour.LastSearch + behaviour.NewestSearch }
+func (*System) SearchVersion() int { return behaviour.LastSearch + behaviour.Newest }
 
 // FlagsLike returns the flags that permit only the kinds of faults and operations that a case lists. The faults may be aimed.
 func (s *System) FlagsLike(c *scenarios.Case) []string {

@@ -27,7 +27,6 @@ func (n *node) nextID() uint64 {
 	n.id = processID{boot: n.boot.Number}
 	switch {
 	case n.lives == 1, n.runsSteps():
-	case !w.switches.NewID(n.Proc, n.lives, w.stage.Kernel.Now()): // a stored case without this line keeps the id, and its run
 	case last.boot != n.id.boot && !n.isClient() && w.nemesis.GetsSameID(n.Proc):
 		n.id.restarts = last.restarts
 		w.note(n.Proc, kindSameID, "has the same process id as before the power loss", "mark", 1)

@@ -63,11 +63,3 @@ func TestOnlyTheLineMakesSnapshotsFrequent(t *testing.T) {
 		}
 	}
 }
-
-func TestStoresDoNotSeeTheHooks(t *testing.T) {
-	s := compiledFrom(t, "../../dev/knownbugs/testdata/ekv")
-	older, err := s.inVariant(variant{unhooked: true})
-	if err != nil || older.build == s.build || older.Programs() != s.Programs() {
-		t.Errorf("builds %s and %s must differ, but not for a store (%v)", older.build, s.build, err)
-	}
-}

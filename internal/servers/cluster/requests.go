@@ -25,8 +25,6 @@ func (n *node) installRequests() {
 	if c.Operator == nil {
 		t.Values = n.valuesOf(c, all...)
 	} else {
-		t.Trusting = !w.switches.ConfirmsRemoval
-		t.ChecksAdd = c.Operator.Find != nil && w.switches.ChecksAddition
 		for i, s := range w.servers() {
 			t.Servers[i].Values = s.valuesOf(c, all...)
 		}

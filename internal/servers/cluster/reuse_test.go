@@ -57,7 +57,7 @@ func TestUpgradeIsBuiltAtItsFirstUse(t *testing.T) {
 
 func TestControlIsRemembered(t *testing.T) {
 	s := systemOf(t, "")
-	s.others = new(otherVariants)
+	s.other = new(otherRuntime)
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	refuse := func() (*scenarios.Result, error) { return nil, errors.New("a further run") }
 	s.ControlResult(func() (*scenarios.Result, error) { return &scenarios.Result{Verdict: scenarios.Inconclusive}, nil })
@@ -77,7 +77,7 @@ func TestControlIsRemembered(t *testing.T) {
 		"coverage":  func(s *System) { s.Cover("") },
 	} {
 		other := systemOf(t, "")
-		other.others = s.others
+		other.other = s.other
 		change(other)
 		if _, err := other.ControlResult(refuse); err == nil {
 			t.Errorf("the result survives a change of the %s", name)

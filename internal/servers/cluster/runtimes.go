@@ -1,6 +1,6 @@
 package cluster
 
-// A system compiles one variant of its programs. At the first case for another one, a further system compiles them again.
+// A system compiles its programs for one runtime. At the first case for the other one, a further system compiles them again.
 
 import (
 	"context"
@@ -9,31 +9,13 @@ import (
 
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/past/carryover"
 	"raftsim/internal/run/behaviour"
-	"raftsim/internal/run/carryover"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
-
-// variant has what the options of a case change in its programs. New cases have the zero value.
-type variant struct{ runtime1, outerGodebug, unhooked, guessesPackages, skipsUnlisted bool }
-
-func variantOf(b behaviour.Behaviour) variant {
-	return variant{
-		runtime1: b.Runtime1, outerGodebug: !b.OwnGodebug, unhooked: !b.SnapshotHooks,
-		guessesPackages: !b.KnowsPackages, skipsUnlisted: !b.KnowsUnlisted,
-	}
-}
-
-func (v variant) apply(source build.Source) build.Source {
-	source.Runtime1, source.OuterGodebug = v.runtime1, v.outerGodebug
-	source.GuessesPackages = v.guessesPackages
-	source.SkipsUnlisted = v.skipsUnlisted
-	source.RaftHooks = source.RaftHooks && !v.unhooked
-	return source
-}
 
 // withHooks gives the source of a server the hooks for Raft libraries.
 func withHooks(f *clusterfile.File, r *clusterfile.Role, source build.Source) build.Source {
@@ -41,66 +23,42 @@ func withHooks(f *clusterfile.File, r *clusterfile.Role, source build.Source) bu
 	return source
 }
 
-// PreferVariantOf makes Compile build the programs for the text of a seed file, and not those for new cases.
-func (s *System) PreferVariantOf(text string) {
-	s.variant = variantOf(carryover.BehaviourIn(text, s.Scenarios()...))
+// PreferRuntimeOf makes Compile build the programs for the text of a seed file, and not those for new cases.
+func (s *System) PreferRuntimeOf(text string) {
+	s.runtime1 = carryover.BehaviourIn(text, s.Scenarios()...).Runtime1
 }
 
-// otherVariants has the further systems.
-type otherVariants struct {
+// otherRuntime has the system of the other runtime, once a case has needed it.
+type otherRuntime struct {
 	sync.Mutex
-	all []otherVariant
-}
-
-type otherVariant struct {
 	system *System
 	err    error // of its compilation
 }
 
-// inVariant returns the system with the programs of a variant.
-func (s *System) inVariant(v variant) (*System, error) {
-	if !s.twoGodebugs {
-		v.outerGodebug = s.outerGodebug
-	}
-	if !s.hasLookalikes {
-		v.guessesPackages = s.guessesPackages
-	}
-	if !s.hasUnlisted {
-		v.skipsUnlisted = s.skipsUnlisted
-	}
-	if hooksChangeNothing := !s.unhooked && !s.hasHooks; hooksChangeNothing {
-		v.unhooked = false
-	}
-	if v == s.variant || s.others == nil {
+// inRuntime returns the system with the programs for a case.
+func (s *System) inRuntime(b behaviour.Behaviour) (*System, error) {
+	if b.Runtime1 == s.runtime1 || s.other == nil {
 		return s, nil
 	}
-	s.others.Lock()
-	defer s.others.Unlock()
-	for _, other := range s.others.all {
-		hasEnoughBuilds := other.system.deferred == nil || s.deferred != nil
-		if other.system.variant == v && hasEnoughBuilds {
-			return other.system, other.err
-		}
+	o := s.other
+	o.Lock()
+	defer o.Unlock()
+	if lacksBuilds := o.system == nil || o.system.deferred != nil && s.deferred == nil; lacksBuilds {
+		o.system = &System{Progress: s.Progress, file: s.file, serverArgs: s.serverArgs, patience: s.patience, types: s.types, runtime1: b.Runtime1}
+		o.system.supplier, o.system.stop, o.system.deferred = s.supplier, s.stop, s.deferred
+		o.err = o.system.compilePrograms(context.Background())
 	}
-	other := &System{Progress: s.Progress, file: s.file, serverArgs: s.serverArgs, patience: s.patience, types: s.types, variant: v}
-	other.supplier, other.stop = s.supplier, s.stop
-	other.deferred = s.deferred
-	err := other.compilePrograms(context.Background())
-	s.others.all = append(s.others.all, otherVariant{other, err})
-	return other, err
+	return o.system, o.err
 }
 
-// compiledVariants returns s, and the further systems that have their programs.
-func (s *System) compiledVariants() []*System {
-	s.others.Lock()
-	defer s.others.Unlock()
-	all := []*System{s}
-	for _, other := range s.others.all {
-		if other.err == nil {
-			all = append(all, other.system)
-		}
+// compiledRuntimes returns s, and the system of the other runtime if that has its programs.
+func (s *System) compiledRuntimes() []*System {
+	s.other.Lock()
+	defer s.other.Unlock()
+	if s.other.system == nil || s.other.err != nil {
+		return []*System{s}
 	}
-	return all
+	return []*System{s, s.other.system}
 }
 
 // prepare is a scenarios.Description.Prepare.
@@ -109,7 +67,7 @@ func (s *System) prepare(c *scenarios.Case) (string, error) {
 	if err != nil {
 		return s.build, err // it differs from each whole build, so a pass needs similar runs
 	}
-	s, err = s.inVariant(variantOf(c.Behaviour()))
+	s, err = s.inRuntime(c.Behaviour())
 	return s.build, err
 }
 

@@ -87,7 +87,7 @@ func (s *stopTrials) try(c contract.Config, server sim.ProcID, life uint64, goOn
 	if err := cmp.Or(w.playCase(), w.err); err != nil {
 		return err
 	}
-	w.referee.Rules, w.switches.EndsAtOnce, w.window.waits = noRules{}, false, false
+	w.referee.Rules, w.outlivesCase, w.window.waits = noRules{}, true, false
 	w.faultsEnded, w.rolling.active = true, false
 	w.setups.DropDue()
 	w.stopFaults()

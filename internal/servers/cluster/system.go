@@ -47,12 +47,9 @@ type System struct {
 	stop         *native.Stop  // nil without a debugger
 	firstDisks   *sync.Map     // has a firstDisk for some values of firstDiskSlot
 
-	variant                      // of binaries
-	twoGodebugs   bool           // some program depends on variant.outerGodebug
-	hasLookalikes bool           // some program depends on variant.guessesPackages
-	hasUnlisted   bool           // the same for variant.skipsUnlisted
-	hasHooks      bool           // some program has hooks in a Raft library
-	others        *otherVariants // nil before Compile
+	runtime1 bool          // of binaries
+	hasHooks bool          // some program has hooks in a Raft library
+	other    *otherRuntime // nil before Compile
 
 	deferred func() (*System, error) // if not nil, binaries lacks the upgrades; see DeferUpgrades
 }
@@ -89,7 +86,7 @@ func (s *System) Compile(ctx context.Context) error {
 	}
 	s.settleVersions()
 	s.readOrigin()
-	s.others = new(otherVariants)
+	s.other = new(otherRuntime)
 	return nil
 }
 
@@ -161,7 +158,7 @@ func (s *System) makeCalm(seed uint64) *scenarios.Case { return nemesis.CalmCase
 
 func (s *System) makeMixed(seed uint64) *scenarios.Case {
 	c := nemesis.MixedCase(s.file, seed)
-	if s.binaries != nil && s.deferred == nil && !s.unhooked && !s.hasHooks { // the run is the same, but the line would mislead
+	if s.binaries != nil && s.deferred == nil && !s.runtime1 && !s.hasHooks { // the run is the same, but the line would mislead
 		c.Overrides = slices.DeleteFunc(c.Overrides, nemesis.IsFrequentLine)
 	}
 	if !slices.ContainsFunc(s.file.Servers, s.hasOlderUpgrade) {

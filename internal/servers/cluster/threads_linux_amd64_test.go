@@ -176,8 +176,6 @@ func TestAnExitAtARefusedCallIsNotAViolation(t *testing.T) {
 	if r := playNewest(t, small); r.Signature != "" || !strings.Contains(r.Undecided, "key memory") {
 		t.Errorf("%v, %q", r.Violations, r.Undecided)
 	}
-	play(t, small).ends(t, "", "") // older cases keep their answers
-	play(t, inC("drops-exits", "")).ends(t, "", "")
 }
 
 func TestMayExitCoversOnlyADeliberateAbortAfterADiskError(t *testing.T) {

@@ -80,7 +80,7 @@ func (s *System) forFaults(random bool, seed uint64, b behaviour.Behaviour, line
 func (s *System) prepareRun(c *scenarios.Case) error {
 	s, err := s.forFaults(c.Base.Noisy && c.Options.Faults.Window > 0, c.Seed, c.Behaviour(), c.Overrides)
 	if err == nil {
-		_, err = s.inVariant(variantOf(c.Behaviour()))
+		_, err = s.inRuntime(c.Behaviour())
 	}
 	return err
 }

@@ -19,7 +19,12 @@ func (d *Draw) wantsFrequent() bool {
 }
 
 // FrequentSnapshots reports whether the case has the line. Only a library with these hooks asks, so other runs do not record it.
-func (s *Switches) FrequentSnapshots() bool { return s.askOnce(&s.frequent, purposeFrequent) }
+func (s *Switches) FrequentSnapshots() bool {
+	if s.frequent == nil {
+		s.frequent = new(s.ask(purposeFrequent))
+	}
+	return *s.frequent
+}
 
 // IsFrequentLine reports whether a line is that one.
 func IsFrequentLine(d sim.Disturbance) bool { return d.Key.Purpose() == purposeFrequent }

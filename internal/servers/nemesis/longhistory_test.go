@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"raftsim/internal/past/versions"
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 )
@@ -25,7 +26,7 @@ func TestSeedsWithALongHistory(t *testing.T) {
 	} {
 		var got []uint64
 		for seed := range c.last {
-			if Of(c.file, seed, Way{Behaviour: behaviour.Of(behaviour.Implied(c.version))}).Name == longHistory.Name {
+			if Of(c.file, seed, Way{Behaviour: versions.Of(versions.Implied(c.version))}).Name == longHistory.Name {
 				got = append(got, seed)
 			}
 		}

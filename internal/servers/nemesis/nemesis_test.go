@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"raftsim/internal/engine/native"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/run/stage"
@@ -163,14 +162,6 @@ func TestRecordedCaseKeepsItsSwitches(t *testing.T) {
 		again.switches.fates = first.fates
 		if again.switches != first.switches || first.switches.Way != WayOf(f, seed) {
 			t.Errorf("seed %d has %+v, and its recorded case %+v", seed, first.switches, again.switches)
-		}
-	}
-}
-
-func TestNewerSearchIsRefused(t *testing.T) {
-	for version, known := range map[int64]bool{behaviour.LastSearch: true, behaviour.LastSearch + 1: false, -1: false} {
-		if err := checkVersion(sim.Disturbance{Key: keyOf(behaviour.PurposeSearch), Value: sim.Value{N: version}}); (err == nil) != known {
-			t.Errorf("version %d: %v", version, err)
 		}
 	}
 }

@@ -1,13 +1,13 @@
 package nemesis
 
-// Lines such as "wide = yes" record choices of a seed about its whole run. Package behaviour reads the lines of older cases
+// Lines such as "wide = yes" record choices of a seed about its whole run. Package versions reads the lines of older cases
 // that stand for a version.
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
+	"raftsim/internal/past/versions"
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/seedflags"
 	"raftsim/sim"
@@ -34,8 +34,8 @@ type Switches struct {
 	Control     bool          // all disks go back at the end of the window, for the self-check
 	SendBuffer  int           // see sockets.Config
 
-	fates                          *sim.Fates
-	kernelFiles, newBoot, frequent *bool // nil until a process needs it
+	fates    *sim.Fates
+	frequent *bool // nil until a process needs it
 }
 
 // HadFrequentSnapshots reports whether a library has asked for that line, and found it.
@@ -60,10 +60,9 @@ func (w Way) lines() (all []sim.Disturbance) {
 // ReadSwitches asks the fates about the switches, which puts them into a recorded case. Call it once, before the first event.
 func (n *Nemesis) ReadSwitches() Switches {
 	s := Switches{Way: n.draw.Way, Waited: n.waited, fates: n.fates}
-	for _, p := range []sim.Purpose{
-		behaviour.PurposeTriggers, behaviour.PurposeFormed, behaviour.PurposeDrawnClock, behaviour.PurposeSearch, purposeWide, purposeSweep,
-		seedflags.PurposeWindowWaited, purposeKeyWrites, purposeKeyBytes, purposeKeyJump,
-	} {
+	for _, p := range append(versions.Selecting(),
+		behaviour.PurposeFormed, purposeWide, purposeSweep, seedflags.PurposeWindowWaited, purposeKeyWrites, purposeKeyBytes, purposeKeyJump,
+	) {
 		if n.isListed(keyOf(p)) {
 			s.ask(p)
 		}
@@ -85,28 +84,6 @@ func (n *Nemesis) ReadSwitches() Switches {
 	return s
 }
 
-// Without WholeMachine, the noise turns the next three on. A run asks at the first need, so a recorded case has only those that matter.
-
-// KernelFiles reports whether the machines have routes, and all files of /proc and /sys.
-func (s *Switches) KernelFiles() bool {
-	return s.WholeMachine || s.askOnce(&s.kernelFiles, purposeKernelFiles)
-}
-
-// NewBoot reports whether a power loss changes boot_id and the uptime.
-func (s *Switches) NewBoot() bool { return s.WholeMachine || s.askOnce(&s.newBoot, purposeNewBoot) }
-
-// NewID reports whether a process that starts again has a new id. Call it once for each life.
-func (s *Switches) NewID(machine sim.ProcID, life uint64, now sim.Time) bool {
-	return s.WholeMachine || !s.fates.Ask(sim.MakeKey(purposeNewID, sim.Subject{A: machine, Epoch: life}), now, 0).Calm()
-}
-
-func (s *Switches) askOnce(answer **bool, p sim.Purpose) bool {
-	if *answer == nil {
-		*answer = new(s.ask(p))
-	}
-	return **answer
-}
-
 func (s *Switches) ask(p sim.Purpose) bool { return !s.fates.Ask(keyOf(p), 0, 0).Calm() }
 
 func keyOf(p sim.Purpose) sim.Key { return sim.MakeKey(p, sim.Subject{}) }
@@ -124,14 +101,6 @@ func valueIn(lines []sim.Disturbance, p sim.Purpose) sim.Value {
 	return lines[at].Value
 }
 
-// checkVersion returns an error if a line names a version of the search that this program lacks.
-func checkVersion(d sim.Disturbance) error {
-	if d.Key.Purpose() != behaviour.PurposeSearch {
-		return nil
-	}
-	return behaviour.Check(d.Value.N, behaviour.LastSearch)
-}
-
 func switchSpecs() []sim.Spec {
 	flag := func(p sim.Purpose, name string, class sim.Class, words string) sim.Spec {
 		return sim.Spec{
@@ -140,10 +109,7 @@ func switchSpecs() []sim.Spec {
 		}
 	}
 	all := []sim.Spec{
-		flag(purposeKernelFiles, "kernel-files", sim.ClassTiming, "the machines have routes, /proc and /sys"),
-		flag(purposeNewBoot, "new-boot", sim.ClassTiming, "a power loss changes boot_id and the uptime"),
 		flag(purposeInspections, "inspections", sim.ClassSetting, "the client c31 compares the states of the servers"),
-		flag(behaviour.PurposeTriggers, "triggers", sim.ClassTiming, "the seed chooses operations at rare events"),
 		flag(purposeWide, "wide", sim.ClassTiming, "the seed chooses most operations"),
 		flag(purposeSweep, "sweep", sim.ClassTiming, "the seed aims at disk calls"),
 		flag(purposeLaterPOSIX, "later-posix", sim.ClassSetting, "the disks have the model posix after the start"),
@@ -154,25 +120,15 @@ func switchSpecs() []sim.Spec {
 		flag(seedflags.PurposeWindowWaits, "window-waits", sim.ClassTiming, "the window begins when the cluster has formed"),
 		flag(purposeControl, "control", sim.ClassSetting, "all disks go back to an earlier moment"),
 		flag(purposeEarly, "early", sim.ClassSetting, "faults can be injected before the cluster serves"),
-		flag(behaviour.PurposeDrawnClock, "drawn-clock", sim.ClassTiming, "the wall clocks begin at a random nanosecond"),
 		{
-			Purpose: purposeNewID, Name: "new-id", Class: sim.ClassTiming, Fields: ofLife, Value: sim.FlagFormat{},
-			Doc: "a process that starts again has a new id", Words: lifeWords("has a new process id"),
-		}, {
 			Purpose: seedflags.PurposeWindowWaited, Name: "window-waited", Class: sim.ClassTiming, Value: sim.SpanFormat{NoTime: true},
 			Doc:   "the window has waited so long for the cluster, and ends that much after run.window",
 			Words: func(_ *sim.Vocabulary, d sim.Disturbance) string { return "the window begins after " + lengthOf(d) },
-		}, {
-			Purpose: behaviour.PurposeSearch, Name: "search", Class: sim.ClassTiming, Value: sim.CountFormat{},
-			Doc: "the version of the search with which the seed chooses",
-			Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
-				return fmt.Sprint("the search has version ", d.Value.N)
-			},
 		},
 	}
 	all = append(all, snapshotKeySpecs()...)
 	for i := range all {
 		all[i].Unlisted = true
 	}
-	return all
+	return append(all, versions.Specs()...)
 }

@@ -203,7 +203,7 @@ func (c *client) advance(r *replacement, op operation, deadline time.Time) repor
 	case r.phase == adding && o.Add != nil:
 		end = c.askAbout(o.Add, op, r.server, through, "", deadline)
 		c.operating.addDoubted = end.last.isError()
-		if end.Is == answered && c.ChecksAdd && !c.operating.hasAdded {
+		if end.Is == answered && o.Find != nil && !c.operating.hasAdded {
 			c.operating.hasAdded = c.getsListed(r.server, op, Server{Name: end.Server}, deadline)
 			c.operating.addDoubted = !c.operating.hasAdded
 		}
@@ -226,7 +226,7 @@ func (c *client) advance(r *replacement, op operation, deadline time.Time) repor
 func (c *client) remove(r *replacement, op operation, through Server, deadline time.Time) report {
 	end := c.askAbout(c.Operator.Remove, op, r.server, through, r.oldID, deadline)
 	isRefused := end.Is == failed && c.Operator.Remove.meaning(end.last) == Refused
-	isListedError := end.last.isError() && !c.Trusting
+	isListedError := end.last.isError()
 	isMissing := end.Is == answered && (c.Operator.Remove.meaning(end.last) == Missing || isListedError)
 	r.confirmed, r.doubtful = end.Is == answered && !isMissing, r.doubtful || end.Is == unknown
 	isGone := r.confirmed || isMissing && (r.doubtful || c.operating.haunted != "") // or else the request may have a wrong path
@@ -273,7 +273,7 @@ func (c *client) remove(r *replacement, op operation, through Server, deadline t
 }
 
 // doubtsRemove reports whether the request remove may be wrong.
-func (c *client) doubtsRemove() bool { return !c.operating.hasRemoved && !c.Trusting }
+func (c *client) doubtsRemove() bool { return !c.operating.hasRemoved }
 
 // isStillListed checks the first removal by name with the request find. A server may respond to a wrong path with a success.
 func (c *client) isStillListed(member Server, op operation, at Server, deadline time.Time) bool {
@@ -349,7 +349,7 @@ func (c *client) askAllFor(id string, member Server, op operation, deadline time
 func (c *client) finish(r *replacement) {
 	state := &c.operating
 	state.current, state.oldIDs = nil, append(state.oldIDs, r.oldID)
-	if c.final && !c.Trusting {
+	if c.final {
 		state.finalReplacements++
 	}
 	isCertain := c.Operator.hasNewIDs() || !r.doubtful && (state.haunted == "" || c.final)

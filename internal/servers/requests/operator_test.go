@@ -81,16 +81,6 @@ func TestASuccessOfRemoveMustAgreeWithFind(t *testing.T) {
 	}
 }
 
-func TestAnOlderCaseKeepsItsOperator(t *testing.T) {
-	remove := &Request{Words: Words("DELETE /${name}"), Result: Removal, Rules: rules(Missing, 404)}
-	b, orders := withOperator(t, Operator{Remove: remove}, "404 no member", "down", "down")
-	b.Trusting = true
-	b.remove(&replacement{server: b.Servers[2], doubtful: true}, operation{}, b.Servers[0], soon())
-	if !slices.Contains(*orders, "rejoin n3") {
-		t.Errorf("the orders are %v", *orders)
-	}
-}
-
 func TestOnlyAConfirmedAddCounts(t *testing.T) {
 	add := &Request{Words: Words("PUT /${name}"), Rules: rules(Success, 200, 404)}
 	for response, want := range map[string]string{"200 added": "rejoined n3", "404 no page": "presumed n3"} {
@@ -108,7 +98,6 @@ func TestASuccessOfAddMustAgreeWithFind(t *testing.T) {
 	add := &Request{Words: Words("PUT /${name}")}
 	for members, want := range map[string]string{`200 {"n3": "c"}`: "rejoined n3", `200 {"n1": "a"}`: "presumed n3"} {
 		b, orders := withOperator(t, Operator{Remove: add, Add: add, Find: &Request{Words: Words("GET /"), Field: "${name}"}}, members, members, members)
-		b.ChecksAdd = true
 		r := &replacement{server: b.Servers[2], phase: adding}
 		b.advance(r, operation{}, time.Now().Add(2*time.Second))
 		b.finish(r)

@@ -30,11 +30,7 @@ type Table struct {
 	Certificate, PrivateKey string    `json:",omitempty"`
 	Step                    *Step     `json:",omitempty"`
 	Operator                *Operator `json:",omitempty"`
-	// Trusting keeps the run of an older case. Its operator takes "missing" for a removal, and repeats replacements without a limit.
-	Trusting bool `json:",omitempty"`
-	// ChecksAdd lets the operator check its first add by name with the request find. Older cases lack it.
-	ChecksAdd bool `json:",omitempty"`
-	Extended  bool `json:"-"` // see extras.go
+	Extended                bool      `json:"-"` // see extras.go
 }
 
 // Server is a server of the run.

@@ -107,7 +107,7 @@ func (ch *watchCheck) planFinal(c *client, part finalPart) bool {
 
 func (ch *watchCheck) owesLastDelete(c *client) bool {
 	p := ch.plan
-	if !p.watchesSkip || ch.config.NoLastDelete || ch.of(c).deletes > 0 {
+	if !p.watchesSkip || ch.of(c).deletes > 0 {
 		return false
 	}
 	othersLag := slices.ContainsFunc(ch.clients, func(other client) bool { return other.id != c.id && ch.lags(&other) })

@@ -94,9 +94,6 @@ func (ch *watchCheck) usesReads() bool { return ch.plan.watchesSkip || ch.writes
 
 // writesLackPositions reports whether there are acknowledged writes, and none of them has a position.
 func (ch *watchCheck) writesLackPositions() bool {
-	if ch.config.WatchesOweOnlyWrites {
-		return false
-	}
 	isWrite := func(o *operation) bool { return !o.isRead() && ch.hasWritten(o, "") }
 	hasPosition := func(o *operation) bool { return o.results.Position != nil && isWrite(o) }
 	return slices.ContainsFunc(ch.history, isWrite) && !slices.ContainsFunc(ch.history, hasPosition)

@@ -12,7 +12,7 @@ import (
 func (ch *keyCheck) planRereads(c *client) bool {
 	const partOfRecovery = 3
 	due := ch.finalAt.Add(ch.config.Recovery / partOfRecovery)
-	if !ch.config.Rereads || ch.now() >= due {
+	if ch.now() >= due {
 		return false
 	}
 	history := ch.inParts().history
@@ -32,7 +32,7 @@ func (ch *keyCheck) planRereads(c *client) bool {
 		return false
 	}
 	keepsAMiss := len(isMissed) > 1 || ch.plan.keepsWrites()
-	if ch.config.WritesToReread && keepsAMiss && !hasWritten {
+	if keepsAMiss && !hasWritten {
 		c.next = c.inTurn(ch.plan.firstWrite(), max(0, slices.Index(isMissed, false)), 0)
 		c.next.isExtra = true
 		return true

@@ -79,7 +79,7 @@ func (w Written) Text(cat *scenarios.Catalogue, file string, h Hints) ([]byte, e
 		// The run did not end, so there is no result to compare with.
 		expect = scenarios.Expect{Verdict: scenarios.Unstated, Test: expect.Test, Tests: expect.Tests}
 	}
-	f := scenarios.SeedFile{Human: human(cat.Traits(c.Scenario), v, c, res, file, h), Case: c, Expect: expect}
+	f := scenarios.SeedFile{Human: human(cat.Traits(c.Scenario), v, c, res, file, h), Case: c, Expect: expect, Recorded: res.Recorded}
 	f.Human += origin.Title + origin.OfScenarios(cat, c.Scenario).String() + "\n"
 	return cat.FormatSeedFile(&f)
 }

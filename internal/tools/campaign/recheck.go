@@ -9,6 +9,8 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/past/oldnames"
+	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/origin"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -24,8 +26,8 @@ func SearchOf(cat *scenarios.Catalogue, f *scenarios.SeedFile, runs uint64) shri
 //
 //   - to Moved if a similar run shows the finding. Similar.Found has its case.
 //   - to Another or Different if its own run has no violation, and a similar run has another one. Similar.Other has its case.
-//   - from PassesNow or NotReached, if the file is from another build, to PassesNow or CannotTell, as
-//     [shrink.Comparison.Answer] decides. With the build of the file, the file was edited, and its run is the answer.
+//   - from PassesNow or NotReached, to PassesNow or CannotTell, as [shrink.Comparison.Answer] decides. But if only the
+//     file was edited, its run is the answer.
 func (r *Replayed) Recheck(ctx context.Context, f *scenarios.SeedFile, c shrink.Config) error {
 	if f.Expect.Verdict != scenarios.Violation || r.Outcome == Reproduced || !shrink.Reseeds(c.Catalogue, f.Case.Scenario) {
 		return nil
@@ -36,8 +38,9 @@ func (r *Replayed) Recheck(ctx context.Context, f *scenarios.SeedFile, c shrink.
 	}
 	r.ownRunFails = own.Verdict == scenarios.Violation
 	similar, err := RecheckFile(ctx, c, f)
-	if (r.Outcome == PassesNow || r.Outcome == NotReached) && (f.Expect.Program == "" || c.Catalogue.OtherBuild(f)) {
-		if r.Outcome = CannotTell; err == nil && similar.Answer() == shrink.Fixed {
+	if (r.Outcome == PassesNow || r.Outcome == NotReached) && !IsOnlyEdited(c.Catalogue, f) {
+		r.Outcome = CannotTell
+		if err == nil && similar.Answer() == shrink.Fixed {
 			r.Outcome = PassesNow
 		}
 	}
@@ -82,6 +85,7 @@ func RecheckFile(ctx context.Context, c shrink.Config, f *scenarios.SeedFile) (*
 	oldPrograms, oldKeys, _ := strings.Cut(f.Expect.Program, "+")
 	scenario, _ := c.Catalogue.Lookup(f.Case.Scenario)
 	system, _ := c.Catalogue.Describe(f.Case.Scenario)
+	now.Unchanged = !f.IsEdited && isUnchanged(c.Catalogue, f, keys == oldKeys || oldKeys == "")
 	now.OtherValues = system.Traits.ReadsEnvironment && programs == oldPrograms && keys != oldKeys
 	switch {
 	case keys == oldKeys, !now.HasUnknownPromises():
@@ -91,6 +95,22 @@ func RecheckFile(ctx context.Context, c shrink.Config, f *scenarios.SeedFile) (*
 		now.Weaker = scenario.Tested(c.Identity).LooseFor(c.Signature)
 	}
 	return now, err
+}
+
+// IsOnlyEdited reports whether a user has changed the case of a file, and not its programs.
+func IsOnlyEdited(cat *scenarios.Catalogue, f *scenarios.SeedFile) bool {
+	return f.IsEdited && f.Expect.Program != "" && !cat.OtherBuild(f)
+}
+
+// isUnchanged reports whether the programs of a file are known to have the same source. Another Go or raftsim gives them
+// another hash, so then their commit must tell.
+func isUnchanged(cat *scenarios.Catalogue, f *scenarios.SeedFile, hasSameKeys bool) bool {
+	if f.Expect.Program != "" && !cat.OtherBuild(f) {
+		return true
+	}
+	then, now := origin.OfSeedFile(f), origin.OfScenarios(cat, f.Case.Scenario)
+	hasOtherTools := then.Go != now.Go || then.Raftsim != now.Raftsim || f.Case.Options.Run.Behaviour < behaviour.Newest
+	return hasSameKeys && hasOtherTools && then.HasSourceOf(now)
 }
 
 // SimilarRun returns the case of the similar run whose violation has decided Outcome in Recheck, or nil.

@@ -129,7 +129,33 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 
 // Replay is the function Replay, but known violations do not count. The finding that the file records always does.
 // If f is from an older release, that finding gets the name that it has in the run.
+//
+// If only the recorded lines of a file show its finding, and no longer its random faults, they become the case of f.
 func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOptions, hang time.Duration) (*Replayed, error) {
+	listed := *f
+	listed.Case, listed.Recorded = f.Explicit(), nil
+	if listed.Case == nil || f.Expect.Verdict != scenarios.Violation {
+		return k.replay(cat, f, o, hang)
+	}
+	unwatched := o
+	isWatched := o.Tracer != nil || o.Narrator != nil || o.Until != "" // the user must see only one run
+	if isWatched {
+		unwatched = scenarios.RunOptions{Stop: o.Stop}
+	}
+	r, err := k.replay(cat, f, unwatched, hang)
+	if err == nil && r.Outcome != Reproduced {
+		other, err := k.replay(cat, &listed, unwatched, hang)
+		if err == nil && other.Outcome == Reproduced {
+			*f, r = listed, other
+		}
+	}
+	if err != nil || !isWatched {
+		return r, err
+	}
+	return k.replay(cat, f, o, hang)
+}
+
+func (k *Known) replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOptions, hang time.Duration) (*Replayed, error) {
 	took := make(effects)
 	o.CheckOnce = true
 	if o.Subjects == nil {
@@ -151,7 +177,7 @@ func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenar
 		whole, c := *f, *f.Case
 		whole.Case, c.Options.Run.EarlyEnd = &c, false
 		defer func() { f.Expect = whole.Expect }()
-		return k.Replay(cat, &whole, scenarios.RunOptions{Stop: o.Stop}, hang)
+		return k.replay(cat, &whole, scenarios.RunOptions{Stop: o.Stop}, hang)
 	}
 	unstated := f.Expect.Verdict == scenarios.Unstated
 	r := &Replayed{Result: res, Unstated: unstated, SameDigest: !unstated && res.Digest == f.Expect.Digest}

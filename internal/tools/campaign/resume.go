@@ -106,7 +106,7 @@ func (c *collector) state(used time.Duration) []byte {
 func essence(r *scenarios.Result) scenarios.Result {
 	return scenarios.Result{
 		Verdict: r.Verdict, Signature: r.Signature, Violations: withoutRepeats(r.Violations), Known: withoutRepeats(r.Known), Digest: r.Digest, Steps: r.Steps,
-		InOrder: r.InOrder, EndedEarly: r.EndedEarly,
+		InOrder: r.InOrder, EndedEarly: r.EndedEarly, Recorded: r.Recorded,
 	}
 }
 

@@ -107,6 +107,8 @@ type Comparison struct {
 	OtherStart bool
 	// OtherValues says that the programs are the same, and that their variables or flags are not.
 	OtherValues bool
+	// Unchanged says that the programs have the same source as before, so only raftsim or Go can have moved the runs.
+	Unchanged bool
 	// Weaker names the subject or the promises of Before.Tested that these runs lack. Promises is the text of their own.
 	Weaker   []string
 	Promises string
@@ -304,7 +306,7 @@ func (c *Comparison) Answer() Answer {
 	switch needed := c.Needed(); {
 	case c.Now.Failed > 0 || c.Fresh.Failed > 0:
 		return StillThere
-	case c.Other != nil, c.IsUndecided(), c.OtherStart, c.OtherValues, len(c.Idle) > 0, len(c.Weaker) > 0, c.cutShort:
+	case c.Other != nil, c.IsUndecided(), c.OtherStart, c.OtherValues, c.Unchanged, len(c.Idle) > 0, len(c.Weaker) > 0, c.cutShort:
 	case needed > 0 && c.Now.Runs >= needed:
 		return Fixed
 	}

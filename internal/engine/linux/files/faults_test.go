@@ -120,18 +120,15 @@ func TestDamageStaysInItsPlaceAndSparesGivenFiles(t *testing.T) {
 }
 
 func TestATemporaryReadErrorFailsNoMapping(t *testing.T) {
-	for mapsCache, want := range map[bool]linux.Errno{false: linux.EIO, true: 0} {
-		m := newMachine(t, Ext4)
-		f := m.create("f")
-		f.fs.config.MapsCache = mapsCache
-		m.writeAt(f, "a", 0)
-		m.must(m.fsync(f, false))
-		m.disk.FailReads(sim.Never)
-		_, errno := f.ReadAt(make([]byte, 1), 0)
-		m.want(errno, linux.EIO)
-		_, errno = f.Map(new(memory), false)
-		m.want(errno, want)
-	}
+	m := newMachine(t, Ext4)
+	f := m.create("f")
+	m.writeAt(f, "a", 0)
+	m.must(m.fsync(f, false))
+	m.disk.FailReads(sim.Never)
+	_, errno := f.ReadAt(make([]byte, 1), 0)
+	m.want(errno, linux.EIO)
+	_, errno = f.Map(new(memory), false)
+	m.must(errno)
 }
 
 func TestABadSectorSpoilsItsPage(t *testing.T) {

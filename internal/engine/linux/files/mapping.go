@@ -39,12 +39,8 @@ func (f *File) Map(m Mirror, writable bool) (*Mapping, linux.Errno) {
 	mapping := &Mapping{file: f, mirror: m}
 	if m != nil {
 		m.Resize(n.data.Size())
-		read := n.data.ReadAt
-		if f.fs.config.MapsCache {
-			read = n.data.ReadCached
-		}
 		errno := f.fs.eachPart(n, 0, maxSize, func(part []byte, off int64) linux.Errno {
-			count, err := read(part, off)
+			count, err := n.data.ReadCached(part, off) // on Linux, mmap reads nothing, so a temporary error does not fail it
 			m.Write(part[:count], off)
 			return errnoOf(err)
 		})

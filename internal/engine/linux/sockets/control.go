@@ -30,7 +30,7 @@ func (k *Socket) EnvelopeIn(control []byte) (e Envelope, err linux.Errno) {
 	for len(control) >= controlHead {
 		size := int(min(le.Uint64(control), uint64(len(control))))
 		level, kind := le.Uint32(control[8:]), le.Uint32(control[12:])
-		isForIP := level == levelIP || level == levelIPv6 && k.stack.config.Revised
+		isForIP := level == levelIP || level == levelIPv6
 		if size < controlHead || !isForIP {
 			return e, linux.EOPNOTSUPP
 		}
@@ -38,7 +38,7 @@ func (k *Socket) EnvelopeIn(control []byte) (e Envelope, err linux.Errno) {
 			return level == levelIP && kind == ofIP || level == levelIPv6 && kind == ofIPv6
 		}
 		switch data := control[controlHead:size]; {
-		case !k.stack.config.Revised || !k.hasLevel(int(level)):
+		case !k.hasLevel(int(level)):
 		case level == levelIP && kind == packetInfo && len(data) >= packetInfoSize:
 			e.source = netip.AddrFrom4([4]byte(data[4:]))
 		case level == levelIPv6 && kind == packetInfo6 && len(data) >= packetInfo6Size:
@@ -98,7 +98,7 @@ func (u *udp) marksFor(e Envelope, source netip.Addr) marks {
 func (k *Socket) Control(room []byte) (n int, cut bool) {
 	const loopbackInterface, outerInterface = 1, 2
 	u, isUDP := k.protocol.(*udp)
-	if !isUDP || !k.stack.config.Revised {
+	if !isUDP {
 		return 0, false
 	}
 	w, ip, index := controlWriter{room: room}, u.destination.As16(), uint32(outerInterface)

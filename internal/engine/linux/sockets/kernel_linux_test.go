@@ -47,7 +47,6 @@ type simulated struct {
 func newSimulated(t failer) simulated {
 	s := simulated{calm(t).n1, new(fileNames)}
 	s.UseNames(s.files)
-	s.config.Revised = true
 	s.ActFor(Credentials{PID: uint32(os.Getpid()), User: linux.User(os.Geteuid())})
 	return s
 }

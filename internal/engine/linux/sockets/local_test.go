@@ -144,7 +144,6 @@ func TestDatagramsBetweenMachines(t *testing.T) {
 func TestDrawnPortsDifferAndFollowTheSeed(t *testing.T) {
 	draw := func(seed uint64) (ports []uint16) {
 		w := calm(t)
-		w.n1.config.Revised = true
 		w.n1.SeedPorts(seed)
 		for i := range 500 {
 			k := w.socket(w.n1, AF_INET, []int{SOCK_STREAM, SOCK_DGRAM}[i%2])

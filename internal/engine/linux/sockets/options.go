@@ -276,7 +276,7 @@ func (k *Socket) Option(level, name int, value []byte) (int, linux.Errno) {
 	if t, ok := k.protocol.(*tcp); ok && level == levelTCP && name == tcpInfo {
 		return copy(value, t.info()), 0
 	}
-	if level == levelSocket && name == soPeerCred && k.stack.config.Revised {
+	if level == levelSocket && name == soPeerCred {
 		return copy(value, k.peerCredentials()), 0
 	}
 	if d, ok := k.timeoutNamed(level, name); ok {

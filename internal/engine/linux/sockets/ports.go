@@ -98,15 +98,12 @@ func (s *Stack) SeedPorts(seed uint64) { s.portWords = sim.KnobWords(seed, "ephe
 // later, so no other socket gets it for a long time.
 func (s *Stack) drawPort(of *ports) (port uint16, ok bool) {
 	const tries, mostReserved = 16, 4096
-	if !s.config.Revised {
-		return 0, false
-	}
 	if s.reserved == nil || len(s.reserved) == mostReserved {
 		s.reserved = make(map[uint16]bool)
 	}
 	for range tries {
 		port = uint16(firstEphemeral + s.portWords.Below(ephemerals))
-		if of != &s.udpPorts || !s.config.EvenPorts {
+		if of != &s.udpPorts {
 			port |= 1
 		}
 		if !s.reserved[port] && len(s.tcpPorts.holders[port]) == 0 && len(s.udpPorts.holders[port]) == 0 {

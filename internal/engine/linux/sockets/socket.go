@@ -67,7 +67,7 @@ const (
 // Socket is socket(2). It ignores SOCK_NONBLOCK and SOCK_CLOEXEC.
 func (s *Stack) Socket(family, kind, protocol int) (*Socket, linux.Errno) {
 	kind &^= linux.O_NONBLOCK | linux.O_CLOEXEC
-	isIP := family == AF_INET || family == AF_INET6 && s.config.Revised
+	isIP := family == AF_INET || family == AF_INET6
 	switch {
 	case kind>>4 != 0:
 		return nil, linux.EINVAL

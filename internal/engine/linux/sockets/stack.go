@@ -27,11 +27,7 @@ type Config struct {
 	Label func(kind uint8, number uint64) network.Label
 	// SlowLoopback sends TCP segments within the machine through the network, too. So they take time.
 	SlowLoopback bool
-	// EvenPorts lets a drawn port for UDP be even, as on Linux.
-	EvenPorts bool
-	// Revised adds what older cases must not see: IPv6, drawn ports, control messages, timeouts and SO_PEERCRED.
-	Revised bool
-	Limited linux.LimitationListener
+	Limited      linux.LimitationListener
 
 	// SendBuffer is the first size, in bytes, of the send buffer of a connection with another machine. 0 stands for the largest.
 	SendBuffer int
@@ -83,9 +79,6 @@ func New(c Config) *Stack {
 	s.SeedPorts(uint64(c.Proc))
 	return s
 }
-
-// Revised returns Config.Revised.
-func (s *Stack) Revised() bool { return s.config.Revised }
 
 // Address returns the address at which other machines reach this one.
 func (s *Stack) Address() netip.Addr { return s.config.Address }

@@ -24,7 +24,7 @@ func (k *Socket) Timeout(d Direction) (length time.Duration, isSet bool) {
 
 func (k *Socket) timeoutNamed(level, name int) (_ Direction, ok bool) {
 	const receive, send = 20, 21
-	ok = level == levelSocket && (name == receive || name == send) && k.stack.config.Revised
+	ok = level == levelSocket && (name == receive || name == send)
 	if name == send {
 		return Sending, ok
 	}

@@ -43,7 +43,7 @@ func (u *udp) bind(a Address) linux.Errno { return u.stack.udpPorts.bind(&u.Sock
 func (u *udp) listen() linux.Errno { return linux.EOPNOTSUPP }
 
 func (u *udp) connect(a Address) linux.Errno {
-	if a.Family == AF_UNSPEC && u.stack.config.Revised { // getaddrinfo disconnects in this way
+	if a.Family == AF_UNSPEC { // getaddrinfo disconnects in this way
 		u.peer = netip.AddrPort{}
 		if !u.keepsAddress {
 			u.forgetAddress()

@@ -1,15 +1,43 @@
-package overlay
+// Package runtime1 has the first overlay of Go's runtime, with which the programs of the oldest cases are built. Any change of what
+// Files returns would give those cases other runs, so it gets no features. It has its own copy of package abi.
+package runtime1
 
 import (
+	"embed"
 	"fmt"
-	"path/filepath"
 	"strings"
 
 	"raftsim/internal/engine/abi"
+	"raftsim/internal/engine/overlay"
 )
 
-// This is runtime 1, the overlay of the cases with behaviour.Behaviour.Runtime1. Any change of what Files1 returns would give those
-// cases other runs, so it gets no features and shares no change with runtime 2. The folder runtime1 has its own copy of package abi.
+//go:embed *.txt
+var texts embed.FS
+
+func textOf(name string) string {
+	text, err := texts.ReadFile(name + ".txt")
+	if err != nil {
+		panic(err)
+	}
+	return string(text)
+}
+
+// change names the only place in a file where anchor stands.
+type change struct{ file, anchor, text string }
+
+type library struct{ *overlay.Editor }
+
+func (l library) insert(changes ...change) {
+	for _, c := range changes {
+		l.Insert(c.file, c.anchor, c.text)
+	}
+}
+
+func (l library) replace(changes ...change) {
+	for _, c := range changes {
+		l.Replace(c.file, c.anchor, c.text)
+	}
+}
 
 // gated1 are the files whose SYSCALL instructions become calls of simGate.
 var gated1 = []string{"runtime/sys_linux_amd64.s", "syscall/asm_linux_amd64.s", "internal/runtime/syscall/linux/asm_linux_amd64.s"}
@@ -78,30 +106,33 @@ var replacements1 = []change{
 		"TEXT runtime·sigreturn__sigaction(SB),NOSPLIT|NOFRAME,$0\n\tMOVQ $SYS_rt_sigreturn, AX; SYSCALL"},
 }
 
-// Files1 returns the changed and the new files of the library in goroot, by their names below its folder src.
+// Files returns the changed and the new files of the library in goroot, by their names below its folder src.
 // It returns an error if the library looks different from what the changes expect. test is for the build of Go tests.
-func Files1(goroot string, test bool) (map[string]string, error) {
-	l := library{source: filepath.Join(goroot, "src"), files: map[string]string{
-		"runtime/simabi.go":          strings.Replace(textOf("runtime1/abi.go"), "package abi", "package runtime", 1),
-		"runtime/simkernel.go":       textOf("runtime1/kernel.go"),
-		"runtime/simplaces.go":       textOf("runtime1/places.go"),
-		"runtime/simpredict.go":      textOf("runtime1/predict.go"),
-		"runtime/simscheduler.go":    textOf("runtime1/scheduler.go"),
+func Files(goroot string, test bool) (map[string]string, error) {
+	l := library{overlay.NewEditor(goroot)}
+	for name, text := range map[string]string{
+		"runtime/simabi.go":          strings.Replace(textOf("abi.go"), "package abi", "package runtime", 1),
+		"runtime/simkernel.go":       textOf("kernel.go"),
+		"runtime/simplaces.go":       textOf("places.go"),
+		"runtime/simpredict.go":      textOf("predict.go"),
+		"runtime/simscheduler.go":    textOf("scheduler.go"),
 		"runtime/time_linux_amd64.s": "// time.now is in timeasm.go.\n",
 		"internal/sync/sim.go":       declaration1("sync", "simAtLock"),
 		"sync/sim.go":                declaration1("sync", "simAtReadLock"),
 		"syscall/sim.go":             declaration1("syscall", "simAtDisk"),
-	}}
+	} {
+		l.Write(name, text)
+	}
 	for _, name := range gated1 {
-		l.files[name] = strings.ReplaceAll(l.read(name), "\tSYSCALL\n", "\tCALL runtime·simGate(SB)\n")
+		l.Write(name, strings.ReplaceAll(l.Read(name), "\tSYSCALL\n", "\tCALL runtime·simGate(SB)\n"))
 	}
 	l.insert(insertions1...)
 	l.replace(replacements1...)
-	l.files[gated1[0]] += textOf("runtime1/gate.s")
+	l.Write(gated1[0], l.Read(gated1[0])+textOf("gate.s"))
 	if test {
 		l.addTests1()
 	}
-	return l.files, l.err
+	return l.Files()
 }
 
 // declaration1 returns a file that lets a package call a function of the runtime.
@@ -111,14 +142,14 @@ func declaration1(pkg, name string) string {
 
 // addTests1 makes the changes that only Go tests get, so that they move no stored case of a server. There are more
 // places, each of which takes a little time, and the host hears when a test begins or fails.
-func (l *library) addTests1() {
-	l.files["runtime/simtests.go"] = textOf("runtime1/tests.go")
-	if strings.Contains(l.read("runtime/runtime2.go"), "\tcheaprand64 ") { // from Go 1.27 on
+func (l library) addTests1() {
+	l.Write("runtime/simtests.go", textOf("tests.go"))
+	if strings.Contains(l.Read("runtime/runtime2.go"), "\tcheaprand64 ") { // from Go 1.27 on
 		l.replace(change{"runtime/simtests.go", "mp.cheaprand = rand()", "mp.cheaprand, mp.cheaprand64 = uint32(rand()), rand()"})
 	}
-	l.files["runtime/simtestsabi.go"] = strings.Replace(textOf("runtime1/testsabi.go"), "package abi", "package runtime", 1)
+	l.Write("runtime/simtestsabi.go", strings.Replace(textOf("testsabi.go"), "package abi", "package runtime", 1))
 	for _, pkg := range []string{"internal/sync", "sync", "net", "os", "testing"} {
-		l.files[pkg+"/simtests.go"] = fmt.Sprintf(testDeclarations1, pkg[strings.LastIndexByte(pkg, '/')+1:])
+		l.Write(pkg+"/simtests.go", fmt.Sprintf(testDeclarations1, pkg[strings.LastIndexByte(pkg, '/')+1:]))
 	}
 	l.addPrograms1()
 	l.addFailures1()
@@ -142,7 +173,7 @@ func (l *library) addTests1() {
 		change{"testing/testing.go", "func tRunner(", "if t.level == 1 { simBeginTest() }"},
 	)
 	for _, method := range []string{"Error", "Errorf", "Fatal", "Fatalf"} {
-		l.insert(change{"testing/testing.go", "func (c *common) " + method + "(", fmt.Sprintf("if c.chatty != nil { print(%q + c.name + \"\\n\") }", FailureLine)})
+		l.insert(change{"testing/testing.go", "func (c *common) " + method + "(", fmt.Sprintf("if c.chatty != nil { print(%q + c.name + \"\\n\") }", overlay.FailureLine)})
 	}
 	l.replace(
 		change{"runtime/simplaces.go", "Depths[kind]), kind", "Depths[kind]), gp.simOperation"},
@@ -154,22 +185,22 @@ func (l *library) addTests1() {
 }
 
 // addFailures1 keeps one failure from hiding another. It moves no line, because the stack of a panic is in the digest.
-func (l *library) addFailures1() {
-	l.files["runtime/simfailures.go"] = textOf("runtime1/failures.go") + fmt.Sprintf("\nconst simShows, simPanics, simOutlivedLine = %d, %d, %q\n", SimShows, SimPanics, OutlivedLine)
-	l.files["testing/simbarefail.go"] = textOf("runtime1/barefail.go") + fmt.Sprintf("\nconst simBareLine = %q\n", BareLine)
+func (l library) addFailures1() {
+	l.Write("runtime/simfailures.go", textOf("failures.go")+fmt.Sprintf("\nconst simShows, simPanics, simOutlivedLine = %d, %d, %q\n", overlay.SimShows, overlay.SimPanics, overlay.OutlivedLine))
+	l.Write("testing/simbarefail.go", textOf("barefail.go")+fmt.Sprintf("\nconst simBareLine = %q\n", overlay.BareLine))
 	const fatal = "func fatalpanic(msgs *_panic) {\n\tpc := sys.GetCallerPC()\n\tsp := sys.GetCallerSP()"
 	const matches = "return true, len(name) < len(m)"
 	l.replace(
 		change{"runtime/panic.go", fatal, fatal + "; simOutlive(msgs, pc, sp)"},
 		change{"testing/testing.go", "\tt.Fail()\n", "\tt.common.Fail()\n"},
-		change{"testing/match.go", matches, fmt.Sprintf("if len(m) > 0 && len(name) > len(m) && strings.HasSuffix(m[len(m)-1], %q) { return false, false }; %s", OnlyThis, matches)},
+		change{"testing/match.go", matches, fmt.Sprintf("if len(m) > 0 && len(name) > len(m) && strings.HasSuffix(m[len(m)-1], %q) { return false, false }; %s", overlay.OnlyThis, matches)},
 	)
 }
 
 // addPrograms1 lets tests start programs. The host decides what a name means that is not in the PATH.
-func (l *library) addPrograms1() {
-	l.files["syscall/simstart.go"] = textOf("runtime1/start.go")
-	l.files["syscall/simtestsabi.go"] = strings.Replace(textOf("runtime1/testsabi.go"), "package abi", "package syscall\n\nconst SimAtDisk, SimFrames = "+fmt.Sprint(abi.SimAtDisk, ", ", abi.SimFrames), 1)
+func (l library) addPrograms1() {
+	l.Write("syscall/simstart.go", textOf("start.go"))
+	l.Write("syscall/simtestsabi.go", strings.Replace(textOf("testsabi.go"), "package abi", "package syscall\n\nconst SimAtDisk, SimFrames = "+fmt.Sprint(abi.SimAtDisk, ", ", abi.SimFrames), 1))
 	l.replace(
 		change{"syscall/exec_unix.go", "return 0, Exec(argv0, nil, nil)", "return simStartProgram(argv0, argv, attr)"},
 		change{"os/exec/exec.go", "syscall.Exec(c.Path, nil, nil)", "if errors.Is(c.Err, ErrNotFound) { c.Err = nil }"},

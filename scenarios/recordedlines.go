@@ -1,0 +1,80 @@
+package scenarios
+
+// Another raftsim can choose other random faults for the same seed. So a seed file of real servers with random faults also has the
+// lines of its recorded run, as comments. They belong to the case as it was written, so a checksum tells whether a user has edited it.
+
+import (
+	"fmt"
+	"hash/crc32"
+	"slices"
+	"strings"
+
+	"raftsim/sim"
+)
+
+const (
+	checksumComment = "# checksum of the case:"
+	recordedComment = "# recorded:"
+)
+
+// Explicit returns the case with the recorded lines in place of its random faults, or nil if the file has none.
+func (f *SeedFile) Explicit() *Case {
+	if len(f.Recorded) == 0 {
+		return nil
+	}
+	return f.Case.Explicit(f.Recorded)
+}
+
+// appendRecorded ends the section expect. It gets the texts of the other two sections.
+func (f *SeedFile) appendRecorded(expect []byte, v *sim.Vocabulary, head, overrides []byte) []byte {
+	if f.Expect.Architecture == "" { // the runs of other systems do not depend on the build
+		return expect
+	}
+	expect = comment{name: checksumComment, value: checksumOf(string(head), string(overrides))}.appendTo(expect, "\n")
+	if !f.Case.Base.Noisy || !f.Case.Options.hasRealServers() {
+		return expect
+	}
+	lines := slices.Clone(f.Recorded)
+	sim.SortDisturbances(lines)
+	for _, d := range slices.CompactFunc(lines, func(a, b sim.Disturbance) bool { return a.Key == b.Key }) {
+		expect = comment{name: recordedComment, value: v.Line(d)}.appendTo(expect, "\n")
+	}
+	return expect
+}
+
+// parseRecorded sets SeedFile.IsEdited and SeedFile.Recorded.
+func (p *fileParser) parseRecorded(v *sim.Vocabulary, f *SeedFile) error {
+	written := commentIn(p.text[sectionExpect], checksumComment)
+	f.IsEdited = written != "" && written != checksumOf(p.text[sectionCase], p.text[sectionOverrides])
+	if written == "" || f.IsEdited {
+		return nil
+	}
+	at := p.first[sectionExpect] - 1
+	for line := range strings.Lines(p.text[sectionExpect]) {
+		at++
+		text, isRecorded := strings.CutPrefix(strings.TrimSpace(line), recordedComment)
+		if !isRecorded {
+			continue
+		}
+		d, err := v.ParseLine(strings.TrimSpace(text))
+		if err != nil {
+			return p.fail(at, "%v, or delete all lines that begin with %q", err, recordedComment)
+		}
+		f.Recorded = append(f.Recorded, d)
+	}
+	return nil
+}
+
+// checksumOf leaves out comments and spaces, which editors and tools may change.
+func checksumOf(head, overrides string) string {
+	var words []string
+	for line := range strings.Lines(head) {
+		line, _, _ = strings.Cut(line, "#")
+		words = append(words, strings.Fields(line)...)
+	}
+	for line := range strings.Lines(overrides) {
+		line, _, _ = strings.Cut(line, "//")
+		words = append(words, strings.Fields(line)...)
+	}
+	return fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(strings.Join(words, ""))))
+}
