@@ -65,9 +65,10 @@ func TestReportedRulesAreInTheTable(t *testing.T) {
 	}
 }
 
-// sources parses the module, by folder, without tests and without the table.
+// sources parses the module, by folder, without tests and without the files that only list rules.
 func sources(t *testing.T) map[string][]*ast.File {
-	all := make(map[string][]*ast.File)
+	lists := []string{"../checker/rules.go", "../internal/cores/watch/facts/selection.go"}
+all := make(map[string][]*ast.File)
 	positions := token.NewFileSet()
 	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
 		switch {
@@ -79,7 +80,7 @@ func sources(t *testing.T) map[string][]*ast.File {
 				return filepath.SkipDir
 			}
 			return nil
-		case filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") || path == filepath.Join("..", "checker", "rules.go"):
+		case filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") || slices.Contains(lists, filepath.ToSlash(path)):
 			return nil
 		}
 		f, err := parser.ParseFile(positions, path, nil, parser.SkipObjectResolution)

@@ -4,7 +4,7 @@ import (
 	"math/bits"
 	"time"
 
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -13,7 +13,7 @@ import (
 // clients ask again before an answer can arrive, or ask for more than state machines, disks and links
 // can do. Then an answer may take longer than the run. The estimates are for a calm network, and some
 // clusters do better. So the judges still look at each demand after the faults. If an estimate excuses
-// one, the run names the exemption (watch/exemptions.go). No estimate excuses a run without answers.
+// one, the run names the exemption (watch/progress/exemptions.go). No estimate excuses a run without answers.
 
 const (
 	entryBytes    = 50   // of an entry with a command
@@ -26,7 +26,7 @@ const (
 )
 
 // slowness returns which progress the cluster need not make.
-func (o *Options) slowness() watch.Slowness {
+func (o *Options) slowness() facts.Slowness {
 	election := o.Cluster.ElectionTimeout
 	half := time.Duration(o.Run.LivenessTimeouts) * election / 2
 	patience, answer := o.Workload.AttemptTimeout, o.answerTime()
@@ -34,7 +34,7 @@ func (o *Options) slowness() watch.Slowness {
 	// A leader steps down if its state machine takes too long for a batch.
 	leaders := o.sharedTime() > 0 && answer+o.sharedTime() > patience || batch > raft.StalledTimeouts*election
 	answers := leaders || answer+o.applyTime() > patience || o.searchTime() > half || o.catchUpTime() > half
-	return watch.Slowness{
+	return facts.Slowness{
 		Leaders:   leaders,
 		Answers:   answers,
 		Faults:    answers || answer+o.slowSync() > patience || o.transferTime() > o.Run.Window,

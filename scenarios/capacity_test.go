@@ -3,7 +3,7 @@ package scenarios
 import (
 	"testing"
 
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 )
 
 // Clusters that the built-in scenarios make must make all progress. One in a thousand has so few
@@ -11,7 +11,7 @@ import (
 func TestBuiltinClustersAreNotSlow(t *testing.T) {
 	for _, s := range Builtin() {
 		for seed := range uint64(50) {
-			if slow := s.Make(seed).Options.slowness(); slow != (watch.Slowness{}) {
+			if slow := s.Make(seed).Options.slowness(); slow != (facts.Slowness{}) {
 				t.Errorf("%s seed %d: %+v", s.Name, seed, slow)
 			}
 		}

@@ -2,7 +2,7 @@ package scenarios
 
 import (
 	"raftsim/checker"
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/internal/cores/world"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/counters"
@@ -61,7 +61,7 @@ func (r *raftWorld) Run(v *sim.Vocabulary, t Task) (*contract.Outcome, error) {
 	c := t.Cores()
 	c.Session = r.session
 	o, err := r.world.Run(v, c)
-	if err == nil && c.Watch != (watch.Selection{}) {
+	if err == nil && c.Watch != (facts.Selection{}) {
 		o.Exemptions.Add(checker.ExemptSelectedJudges)
 	}
 	return o, err

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/sim"
 )
@@ -31,13 +31,13 @@ func TestWatchersChangeNoRun(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		selections := []watch.Selection{
+		selections := []facts.Selection{
 			{NoRequests: true}, {NoPromises: true}, {NoReactions: true}, {NoStates: true}, {NoDisks: true}, {NoAnswers: true}, {OnlyClients: true},
 			{NoRequests: true, NoPromises: true, NoStates: true, NoDisks: true, NoAnswers: true},
 			{NoPromises: true, NoStates: true, NoDisks: true, NoAnswers: true},
-			{NoRequests: true, NoStates: true, NoAnswers: true}, watch.SelectionFor("LIN/not-linearizable"), watch.SelectionFor("LIVE/quorum-without-answer"), watch.SelectionFor("LIN/read-behind-commit"),
+			{NoRequests: true, NoStates: true, NoAnswers: true}, facts.SelectionFor("LIN/not-linearizable"), facts.SelectionFor("LIVE/quorum-without-answer"), facts.SelectionFor("LIN/read-behind-commit"),
 		}
-		for _, selection := range []watch.Selection{{None: true}, selections[i%len(selections)]} {
+		for _, selection := range []facts.Selection{{None: true}, selections[i%len(selections)]} {
 			var its digests
 			res, err := r.Run(c, RunOptions{Watch: selection, Tracer: &its})
 			if err != nil {
@@ -70,7 +70,7 @@ func TestRunsEndAtAViolation(t *testing.T) {
 		t.Fatal(whole, err)
 	}
 	first, _ := whole.Primary()
-	for _, selection := range []watch.Selection{{}, watch.SelectionFor(whole.Signature)} {
+	for _, selection := range []facts.Selection{{}, facts.SelectionFor(whole.Signature)} {
 		res, err := r.Run(c, RunOptions{Until: whole.Signature, Watch: selection})
 		if err != nil {
 			t.Fatal(err)
@@ -83,7 +83,7 @@ func TestRunsEndAtAViolation(t *testing.T) {
 	if err != nil || res.Digest != whole.Digest || !slices.Equal(res.Violations, whole.Violations) {
 		t.Errorf("a rule that is not broken ended the run: %v, %v", res, err)
 	}
-	if res, err := r.Run(c, RunOptions{Watch: watch.Selection{None: true}}); err != nil || len(res.Violations) > 0 || !res.Exemptions.Has(checker.ExemptSelectedJudges) {
+	if res, err := r.Run(c, RunOptions{Watch: facts.Selection{None: true}}); err != nil || len(res.Violations) > 0 || !res.Exemptions.Has(checker.ExemptSelectedJudges) {
 		t.Errorf("without judges: %v, %v", res, err)
 	}
 }

@@ -43,7 +43,7 @@ type Server struct {
 	Status *raft.Status // the last one that the checkers have seen
 }
 
-// Host is the part of watch.Host that a story uses.
+// Host is the part of facts.Host that a story uses.
 type Host interface {
 	Up() bool
 	Running() bool

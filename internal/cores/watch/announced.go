@@ -17,15 +17,15 @@ type announcedCommit struct {
 // judgeHeartbeat checks that a leader does not forget what a follower has acknowledged: its match
 // index increases monotonically (paper Figure 2). A member that returns begins again.
 func (n *Server) judgeHeartbeat(m *raft.Message) {
-	at := announcedCommit{to: m.To, commit: m.Commit, term: m.Term, epoch: m.Epoch, conf: n.status.ConfIndex}
+	at := announcedCommit{to: m.To, commit: m.Commit, term: m.Term, epoch: m.Epoch, conf: n.Status.ConfIndex}
 	for i := range n.announced {
 		last := &n.announced[i]
 		if last.to != m.To {
 			continue
 		}
 		if last.commit > m.Commit && last.term == at.term && last.epoch == at.epoch && last.conf == at.conf {
-			n.watcher.addFinding(checker.Liveness, "acknowledgement-forgotten", n.id, fmt.Sprintf(
-				"n%d told n%d in term %d that entry %d is committed, and then only that entry %d is", n.id, m.To, m.Term, last.commit, m.Commit))
+			n.watcher.AddFinding(checker.Liveness, "acknowledgement-forgotten", n.ID, fmt.Sprintf(
+				"n%d told n%d in term %d that entry %d is committed, and then only that entry %d is", n.ID, m.To, m.Term, last.commit, m.Commit))
 		}
 		*last = at
 		return

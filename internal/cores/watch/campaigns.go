@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/internal/run/kind"
 	"raftsim/raft"
 )
@@ -13,44 +14,38 @@ import (
 // for election, to grant a vote, and to stop leading. A wrong decision often does no harm, because
 // an unlucky sequence of messages must follow. So the judge does not wait for that.
 
-// heard is the newest message of a leader that a server has got.
-type heard struct {
-	term, round uint64
-	at          int64 // by the clock of its machine
-}
-
 // leaderHeard is called when a message of a leader arrives. A server that knows a newer round of the
 // same leader has got the message late, and may disregard it.
 func (n *Server) leaderHeard(m *raft.Message) {
-	h := &n.heard
-	if m.Term >= n.followed.term {
-		n.followed = followed{m.Term, n.watcher.run.Now()}
+	h := &n.Heard
+	if m.Term >= n.Followed.Term {
+		n.Followed = facts.Followed{Term: m.Term, At: n.watcher.Run.Now()}
 	}
-	if m.Term < n.status.Term || m.Term < h.term || m.Term == h.term && m.Round < h.round || !n.host.Running() {
+	if m.Term < n.Status.Term || m.Term < h.Term || m.Term == h.Term && m.Round < h.Round || !n.Host.Running() {
 		return
 	}
-	if m.Epoch <= n.joinedAfter && n.joinedAfter > 0 {
+	if m.Epoch <= n.JoinedAfter && n.JoinedAfter > 0 {
 		return // the leader means the former member with this id
 	}
-	if m.Type == raft.MsgSnap && !n.watcher.config.Abilities.LeaseReads {
+	if m.Type == raft.MsgSnap && !n.watcher.Config.Abilities.LeaseReads {
 		return // the core may get a snapshot only when all of its pieces have come, and only if it is new
 	}
-	*h = heard{m.Term, m.Round, n.host.LocalTime()}
+	*h = facts.Heard{Term: m.Term, Round: m.Round, At: n.Host.LocalTime()}
 }
 
 // silentFor returns how long the server has not heard the leader of its term. ok is false if it has
 // heard none in this term.
 func (n *Server) silentFor() (d time.Duration, ok bool) {
-	return time.Duration(n.host.LocalTime() - n.heard.at), n.heard.term != 0 && n.heard.term == n.status.Term
+	return time.Duration(n.Host.LocalTime() - n.Heard.At), n.Heard.Term != 0 && n.Heard.Term == n.Status.Term
 }
 
 // judgeCandidacy is called when a follower begins to ask for votes or pre-votes. It needs a reason:
 // no message of its leader for an election timeout, or a message that asks for the election.
 func (n *Server) judgeCandidacy() {
-	if d, ok := n.silentFor(); ok && d < n.watcher.config.Raft.ElectionTimeout {
-		n.watcher.addFinding(checker.Liveness, "election-without-need", n.id, fmt.Sprintf(
+	if d, ok := n.silentFor(); ok && d < n.watcher.Config.Raft.ElectionTimeout {
+		n.watcher.AddFinding(checker.Liveness, "election-without-need", n.ID, fmt.Sprintf(
 			"n%d stands for election although it has heard the leader of term %d %v ago; the election timeout is %v",
-			n.id, n.heard.term, d, n.watcher.config.Raft.ElectionTimeout))
+			n.ID, n.Heard.Term, d, n.watcher.Config.Raft.ElectionTimeout))
 	}
 }
 
@@ -69,7 +64,7 @@ type refusal struct {
 // it. It finds out whether the server must refuse.
 func (n *Server) voteRequested(m *raft.Message) {
 	n.refusal = refusal{}
-	st := &n.status
+	st := &n.Status
 	if m.Term < st.Term || m.Type == raft.MsgVote && m.Term == st.Term && m.From == st.Vote {
 		return // a vote that it gave before may leave only now, or again
 	}
@@ -80,12 +75,12 @@ func (n *Server) voteRequested(m *raft.Message) {
 		n.refusal = r
 		return
 	}
-	c := &n.watcher.config
+	c := &n.watcher.Config
 	if m.Transfer || m.Term <= st.Term || c.Raft.DisableCheckQuorum || !c.Abilities.LeaseReads {
 		return
 	}
 	// The core dates messages up to 1/32 of an election timeout before they leave.
-	if n.leads(st.Term) && c.OwnCore && n.contactWithin(int64(c.Raft.ElectionTimeout)*15/16) {
+	if n.Leads(st.Term) && c.OwnCore && n.contactWithin(int64(c.Raft.ElectionTimeout)*15/16) {
 		r.leads = true
 		n.refusal = r
 	} else if d, ok := n.silentFor(); ok && d < c.Raft.ElectionTimeout {
@@ -106,17 +101,17 @@ func (n *Server) judgeVote(m *raft.Message) {
 	}
 	switch {
 	case r.olderLog:
-		n.watcher.addAgainst(checker.Evidence{Kind: kind.Appended + " " + kind.Stored + " " + kind.Installed, Node: n.id, Index: r.own.Index},
-			checker.LeaderCompleteness, "vote-for-older-log", n.id, fmt.Sprintf(
+		n.watcher.AddAgainst(checker.Evidence{Kind: kind.Appended + " " + kind.Stored + " " + kind.Installed, Node: n.ID, Index: r.own.Index},
+			checker.LeaderCompleteness, "vote-for-older-log", n.ID, fmt.Sprintf(
 				"term %d: n%d grants n%d %s, whose log ends with entry %d/t%d; its own log ends with %d/t%d",
-				m.Term, n.id, m.To, what, r.request.Index, r.request.Term, r.own.Index, r.own.Term))
+				m.Term, n.ID, m.To, what, r.request.Index, r.request.Term, r.own.Index, r.own.Term))
 	case r.leads:
-		n.watcher.addFinding(checker.Liveness, "vote-against-leader", n.id, fmt.Sprintf(
-			"term %d: n%d grants n%d %s although it leads term %d itself", m.Term, n.id, m.To, what, n.status.Term))
+		n.watcher.AddFinding(checker.Liveness, "vote-against-leader", n.ID, fmt.Sprintf(
+			"term %d: n%d grants n%d %s although it leads term %d itself", m.Term, n.ID, m.To, what, n.Status.Term))
 	default:
-		n.watcher.addFinding(checker.Liveness, "vote-against-leader", n.id, fmt.Sprintf(
+		n.watcher.AddFinding(checker.Liveness, "vote-against-leader", n.ID, fmt.Sprintf(
 			"term %d: n%d grants n%d %s although it has heard the leader of term %d %v before; the election timeout is %v",
-			m.Term, n.id, m.To, what, n.heard.term, r.silent, n.watcher.config.Raft.ElectionTimeout))
+			m.Term, n.ID, m.To, what, n.Heard.Term, r.silent, n.watcher.Config.Raft.ElectionTimeout))
 	}
 	n.refusal = refusal{}
 }
@@ -133,25 +128,21 @@ func (n *Server) messageOver(m *raft.Message) {
 	n.judgeDuty(m)
 }
 
-// leadingTimeouts is the number of election timeouts for which a leader must have reached a working
-// majority. It covers raft.StalledTimeouts.
-const leadingTimeouts = raft.StalledTimeouts + 2
-
 // judgeStepDown is called when a leader stops leading and its term does not change. It needs a
 // reason: no contact with a majority, a disk that does not work, or its removal.
 func (n *Server) judgeStepDown() {
 	w := n.watcher
-	if w.config.NoRequests || w.clocksBroken || w.config.Costs || w.config.Raft.DisableCheckQuorum || !w.timeoutOutlastsHeartbeats() {
+	if w.Config.NoRequests || w.HasBrokenClocks || w.Config.Costs || w.Config.Raft.DisableCheckQuorum || !w.timeoutOutlastsHeartbeats() {
 		return
 	}
-	if since := n.reachesQuorumSince(); w.run.Now() > since.Add(n.timeouts(leadingTimeouts)) {
-		w.addFinding(checker.Liveness, "stepped-down-without-need", n.id, fmt.Sprintf(
-			"n%d stops leading term %d and knows no later term, although it has reached a working majority since %v", n.id, n.status.Term, since))
+	if since := n.ReachesQuorumSince(); w.Run.Now() > since.Add(n.Timeouts(facts.LeadingTimeouts)) {
+		w.AddFinding(checker.Liveness, "stepped-down-without-need", n.ID, fmt.Sprintf(
+			"n%d stops leading term %d and knows no later term, although it has reached a working majority since %v", n.ID, n.Status.Term, since))
 	}
 }
 
 // timeoutOutlastsHeartbeats reports whether the answers to two heartbeats in a row are always less than
 // an election timeout apart.
 func (w *Watcher) timeoutOutlastsHeartbeats() bool {
-	return w.config.Raft.ElectionTimeout > 2*w.config.Raft.HeartbeatInterval
+	return w.Config.Raft.ElectionTimeout > 2*w.Config.Raft.HeartbeatInterval
 }

@@ -23,15 +23,14 @@ const retainedAfterRestart = 20
 // judgeCompaction is called when a snapshot is durable, before the core knows that. The core knows
 // the one before, so its log must not have the entries which that one replaces.
 func (n *Server) judgeCompaction(meta *raft.SnapshotMeta) {
-	if !n.watcher.config.Compacts {
+	if !n.watcher.Config.Compacts {
 		return
 	}
-	st := &n.scratch
-	n.host.ReadStatus(st)
-	retained := uint64(max(n.watcher.config.Raft.RetainEntries, retainedAfterRestart))
+	st := n.FreshStatus()
+	retained := uint64(max(n.watcher.Config.Raft.RetainEntries, retainedAfterRestart))
 	if before := n.saved; before.index > 0 && !before.led && st.FirstIndex+retained <= before.index {
-		n.watcher.addFinding(checker.Bound, "log-not-compacted", n.id, fmt.Sprintf(
-			"n%d saved a snapshot up to entry %d, and then one up to %d, but its log still begins with entry %d", n.id, before.index, meta.Index, st.FirstIndex))
+		n.watcher.AddFinding(checker.Bound, "log-not-compacted", n.ID, fmt.Sprintf(
+			"n%d saved a snapshot up to entry %d, and then one up to %d, but its log still begins with entry %d", n.ID, before.index, meta.Index, st.FirstIndex))
 	}
 	n.saved = savedSnapshot{index: meta.Index, led: st.Role == raft.StateLeader}
 	if meta.ConfState.IsEmpty() {

@@ -19,63 +19,63 @@ func (w *Watcher) Conclude() (judgement workload.Judgement) {
 	if w == nil {
 		return judgement
 	}
-	w.story.Finish()
-	w.resolveProposals(w.servers[0], true)
-	w.judges.Close()
-	for _, cl := range w.clients {
+	w.Story.Finish()
+	w.situations.ResolveProposals(w.Nodes[0], true)
+	w.Checker.Close()
+	for _, cl := range w.Clients {
 		if malformed := new(workload.MalformedError); errors.As(cl.Err(), &malformed) {
-			w.addFinding(checker.Crash, "malformed-message", uint64(malformed.From), malformed.Error())
+			w.AddFinding(checker.Crash, "malformed-message", uint64(malformed.From), malformed.Error())
 		} else if err := cl.Err(); err != nil {
-			w.addMarked(checker.Evidence{}, checker.Linearizability, "answer-makes-no-sense", markOfError(err), 0, err.Error())
+			w.AddMarked(checker.Evidence{}, checker.Linearizability, "answer-makes-no-sense", markOfError(err), 0, err.Error())
 		}
 		stays, err := cl.Strayed()
-		if w.counts.Practice.Stays += stays; err != nil {
-			w.addFinding(checker.Routing, "left-its-server", 0, err.Error())
+		if w.Tally.Practice.Stays += stays; err != nil {
+			w.AddFinding(checker.Routing, "left-its-server", 0, err.Error())
 		}
 		if err := cl.Bounced(); err != nil {
-			w.addFinding(checker.Routing, "too-many-redirects", 0, err.Error())
+			w.AddFinding(checker.Routing, "too-many-redirects", 0, err.Error())
 		}
 		if err := cl.Conduct(); err != nil {
-			w.addFinding(checker.Routing, "asked-otherwise", 0, err.Error())
+			w.AddFinding(checker.Routing, "asked-otherwise", 0, err.Error())
 		}
-		if err := cl.EndedEarly(); err != nil && !w.clocksBroken {
-			w.addFinding(checker.SessionOrder, "session-ended-early", 0, err.Error())
+		if err := cl.EndedEarly(); err != nil && !w.HasBrokenClocks {
+			w.AddFinding(checker.SessionOrder, "session-ended-early", 0, err.Error())
 		}
 		for _, seq := range cl.Undone() {
-			if session, ok := w.session.(workload.Undoer); w.config.OnlyClients && ok {
+			if session, ok := w.Config.Session.(workload.Undoer); w.Config.OnlyClients && ok {
 				session.Undone(cl.ID(), seq)
 			} else {
-				w.judges.Undone(cl.ID(), seq)
+				w.Checker.Undone(cl.ID(), seq)
 			}
-			w.counts.Undone++
+			w.Tally.Undone++
 		}
 	}
-	if !w.config.NoAnswers && !w.config.NoStates {
-		judgement = w.session.Judge(w.judges.Executions(), w.config.Budget)
-		w.counts.Locks = judgement.Locks
+	if !w.Config.NoAnswers && !w.Config.NoStates {
+		judgement = w.Config.Session.Judge(w.Checker.Executions(), w.Config.Budget)
+		w.Tally.Locks = judgement.Locks
 	}
-	w.concludeWaits()
+	w.progress.Conclude()
 	w.addFinalCounts()
 	return judgement
 }
 
 // addFinalCounts adds the counters that servers, disks and clients keep themselves.
 func (w *Watcher) addFinalCounts() {
-	c := &w.counts
+	c := &w.Tally
 	for _, n := range w.servers {
 		n.traceEnd()
-		if n.host.Up() {
-			counters := n.host.Counters()
+		if n.Host.Up() {
+			counters := n.Host.Counters()
 			addServerCounts(c, counters)
 			n.judgeUpkeep(&counters)
 		}
-		stats := n.disk.Stats()
+		stats := n.Disk.Stats()
 		c.Disk.Add(&stats)
-		c.Delayed += n.host.DelayedMessages()
+		c.Delayed += n.Host.DelayedMessages()
 	}
-	for _, cl := range w.clients {
+	for _, cl := range w.Clients {
 		n := cl.Counters()
-		addClientCounts(&c.Routing, &n, cl.DirectoryReads(), w.config.Strategy, w.config.Front.Mode == front.Registry)
+		addClientCounts(&c.Routing, &n, cl.DirectoryReads(), w.Config.Strategy, w.Config.Front.Mode == front.Registry)
 		c.Detours += n.Detours
 		for kind, answered := range n.Answered {
 			c.ReadsBy[kind] += answered
@@ -87,7 +87,7 @@ func (w *Watcher) addFinalCounts() {
 // order of their steps.
 func (w *Watcher) Violations(hosts, others []checker.Violation) (all []checker.Violation) {
 	if w != nil {
-		all = append(all, w.judges.Findings.All()...)
+		all = append(all, w.Checker.Findings.All()...)
 	}
 	all = append(append(all, hosts...), others...)
 	slices.SortStableFunc(all, func(a, b checker.Violation) int { return cmp.Compare(a.Step, b.Step) })
@@ -106,11 +106,19 @@ func (w *Watcher) Counts(kept RunCounts) counters.Counts {
 	if w == nil {
 		return counters.Counts{Network: kept.Network, Faults: kept.Faults, Operations: kept.Operations}
 	}
-	c := &w.counts
+	c := &w.Tally
 	c.Network, c.Faults, c.Operations = kept.Network, kept.Faults, kept.Operations
-	c.Committed = w.judges.LedgerEnd()
-	c.GapsGivenUp = w.judges.GapsGivenUp()
+	c.Committed = w.Checker.LedgerEnd()
+	c.GapsGivenUp = w.Checker.GapsGivenUp()
 	c.Situations[counters.SituationOutcomeUnknown] = c.Operations.Abandoned
-	c.Executed = uint64(len(w.judges.Executions()))
+	c.Executed = uint64(len(w.Checker.Executions()))
 	return *c
+}
+
+// markOfError returns the mark that an error of a client has, or "".
+func markOfError(err error) string {
+	if marked := interface{ Mark() string }(nil); errors.As(err, &marked) {
+		return marked.Mark()
+	}
+	return ""
 }

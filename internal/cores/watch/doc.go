@@ -4,8 +4,8 @@
 // [Server], the [Front] or the [Watcher] of the run. The methods for this are in events.go. They
 // may be called on nil, and then do nothing: that is a run without watchers.
 //
-// Watchers do not affect a run. They read servers through [Host] and the rest of the run through
-// [Run], and change only their own data.
+// Watchers do not affect a run. They read servers through [facts.Host] and the rest of the run through
+// [facts.Run], and change only their own data.
 //
 // # What judges see
 //
@@ -24,36 +24,33 @@
 // not committed is lost or survives. The package remembers such entries until then, and at most
 // 4096 of them.
 //
-// A [Narrator] gets a run as lines for people. The shadow logs that this needs exist only if there
+// A Narrator gets a run as lines for people. The shadow logs that this needs exist only if there
 // is a Narrator.
+//
+// # Packages
+//
+// This package takes the events, keeps the facts that all watchers share, and passes each event on. The packages below it
+// hide their state, and do not import each other. others.go has the little that one needs from another.
+//   - accounts: what a server owes to clients and to other servers, and its limits.
+//   - beliefs: whether a server believes and tells the truth, and what an operator gets.
+//   - disks: the bytes that a disk is certain to keep.
+//   - progress: whether clients get answers, during the faults and after them.
+//   - situations: counts, and no rules.
 //
 // # Files
 //
-// Judges:
-//   - observe.go and reportedlog.go report the status and the log of a server to package checker.
-//   - durable.go, disks.go and recovery.go do so for disks, reads.go for reads that bypass the log,
-//     routes.go for the ways of requests, and logtime.go for log time.
+// The judges here compare what a server does with the messages that it has got:
+//   - observe.go, reportedlog.go and durable.go report the status, the log and the writes of a server to package checker.
+//   - reads.go and readquorum.go judge reads that bypass the log, routes.go the ways of requests, and logtime.go log time.
 //   - leases.go and silence.go are judges that need the clock of a machine.
-//   - progress.go checks that clients get answers while faults go on, and workingquorum.go finds the
-//     servers that should answer them.
 //   - encoding.go compares messages with their encoding.
-//   - campaigns.go judges elections, followers.go what a leader sends, transfers.go transfers of
-//     leadership, and snapshots.go when snapshots are taken.
+//   - campaigns.go judges elections, followers.go what a leader sends, owed.go what it answers, and transfers.go transfers of
+//     leadership.
 //   - standing.go judges what followers do about a silent leader, overtaking.go what they do with
 //     appends that overtake each other, and readrounds.go how many messages reads cost.
-//   - beliefs.go, claims.go, claimedanswers.go and claimedreplies.go compare with the truth what servers
-//     believe and tell. outcomes.go and handovers.go judge what an operator gets.
-//   - restarts.go judges whether a server respects what it may have promised before a restart.
 //   - undeclared.go has what depends on the promises of a core that go beyond the paper.
-//   - periodic.go checks what a cluster must do without being asked.
-//   - deadlines.go checks what must be true after the faults, conclude.go what remains at the end.
+//   - periodic.go checks what a cluster must do without being asked, and conclude.go what remains at the end.
 //
-// Situations and counters:
-//   - Package counters lists all situations. proposals.go, elections.go and situationtracker.go
-//     recognise them.
-//   - counts.go, optimisations.go and staleness.go add to its counters.
-//
-// Output:
-//   - story.go connects package story, which turns a run into text, or into the events of a record.
-//   - statetrace.go writes states into traces, and meter.go measures operations.
+// story.go connects package story, which turns a run into text, or into the events of a record. statetrace.go writes states
+// into traces, and meter.go measures operations.
 package watch

@@ -40,8 +40,8 @@ func (n *Server) judgeEncoding(m *raft.Message, encoded []byte) {
 		return
 	}
 	if field := differentField(m, &j.decoded); field != "" {
-		n.watcher.addFinding(checker.Crash, "message-differs", n.id, fmt.Sprintf(
-			"n%d sends n%d a message of type %v in term %d, and its encoding has another value of %s", n.id, m.To, m.Type, m.Term, field))
+		n.watcher.AddFinding(checker.Crash, "message-differs", n.ID, fmt.Sprintf(
+			"n%d sends n%d a message of type %v in term %d, and its encoding has another value of %s", n.ID, m.To, m.Type, m.Term, field))
 	}
 }
 

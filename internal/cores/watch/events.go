@@ -5,7 +5,12 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/cores/watch/accounts"
+	"raftsim/internal/cores/watch/beliefs"
+	"raftsim/internal/cores/watch/facts"
+	"raftsim/internal/cores/watch/progress"
 	"raftsim/internal/run/disk"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 	"raftsim/raft"
 	"raftsim/raft/client"
@@ -16,6 +21,55 @@ import (
 )
 
 // Hosts call these methods when an event happens, once per event. All of them may be called on nil.
+
+// Server watches one server.
+type Server struct {
+	facts.Node
+	watcher *Watcher
+
+	accounts accounts.Server
+	beliefs  beliefs.Server
+	progress progress.Server
+
+	observed bool            // the judges have seen the state after the last Ready
+	counted  server.Counters // the counters at the time when routes were last counted
+	saved    savedSnapshot
+	upkeep   upkeep
+
+	// These are about requests of clients and of the operator.
+	openReads   []openRead // reads that the server has yet to answer
+	response    requestResponse
+	requestHops uint8 // of the last request that it was given
+	kept        keptRequests
+	idleBefore  bool // isIdleLeader before the last question for a change of the membership
+	asked       askedChange
+
+	// These are about the server as a follower.
+	refusal    refusal // the last request for a vote, if it must refuse that
+	overtaking overtaking
+	standing   standing
+	lag        lag
+
+	// These are about the server as a leader.
+	followers     []follower // by id - 1
+	duty          duty       // after the message that it handles
+	owed          owed
+	transfer      transfer
+	announcedAt   int64             // when it last sent something, by its own clock
+	announcedTerm uint64            // the term that it leads, 0 if it does not lead
+	announced     []announcedCommit // by follower, in the order of their first heartbeat
+	readRounds    readRounds
+	rounds        [roundsKept]facts.SentRound
+	newestRound   uint64   // of its messages
+	leaseless     int      // election timeouts without a lease that it should have
+	aloneUntil    sim.Time // its configuration last had a single voter; sim.Never if it has
+	leavesJoint   bool     // its configuration is joint and ends by itself
+	jointSince    sim.Time // when it was first seen to be able to leave that
+
+	sent       traffic
+	sentBefore traffic // when the calm began
+	lastBefore uint64  // the last entry of its log at that time
+}
 
 // Events of a run.
 
@@ -29,8 +83,8 @@ func (w *Watcher) EventStarted() {
 // ClocksBroken is called when a clock exceeds the error that leases allow for.
 func (w *Watcher) ClocksBroken() {
 	if w != nil {
-		w.clocksBroken = true
-		w.exemptions.Add(checker.ExemptBrokenClocks)
+		w.HasBrokenClocks = true
+		w.Exempt(checker.ExemptBrokenClocks, true)
 	}
 }
 
@@ -38,22 +92,22 @@ func (w *Watcher) ClocksBroken() {
 func (w *Watcher) LeasesVoid() {
 	if w != nil {
 		w.leasesVoid = true
-		w.exempt(checker.ExemptVoidLeases, w.config.Raft.LeaseReads)
+		w.Exempt(checker.ExemptVoidLeases, w.Config.Raft.LeaseReads)
 	}
 }
 
 // MembershipReached is called when the membership that the operator had to bring about is in force.
 func (w *Watcher) MembershipReached() {
 	if w != nil {
-		w.counts.MembershipsReached++
+		w.Tally.MembershipsReached++
 	}
 }
 
 // ServersKeptDown is called with the servers that stay down for the first half of the quiet end.
 func (w *Watcher) ServersKeptDown(servers faults.Side) {
 	if w != nil {
-		w.counts.Absences += uint64(servers.Len())
-		w.story.KeptDown(servers)
+		w.Tally.Absences += uint64(servers.Len())
+		w.Story.KeptDown(servers)
 	}
 }
 
@@ -61,8 +115,18 @@ func (w *Watcher) ServersKeptDown(servers faults.Side) {
 // election timeout before its end, and 3 is the end.
 func (w *Watcher) DeadlineReached(number int) {
 	if w != nil {
-		w.judgeDeadline(number)
+		w.progress.DeadlineReached(number)
 	}
+}
+
+// AllShown reports whether the run may end early: see progress.Judge.AllShown.
+func (w *Watcher) AllShown() bool { return w != nil && w.progress.AllShown() }
+
+// EndedEarly is called instead of the last two deadlines, if AllShown is true.
+func (w *Watcher) EndedEarly() {
+	w.Tell(kind.EndedEarly, "the cluster has shown all that it must show, so the run ends early")
+	w.judgePeriodically()
+	w.progress.EndedEarly()
 }
 
 // Events of a server's machine.
@@ -70,7 +134,7 @@ func (w *Watcher) DeadlineReached(number int) {
 // DiskReady is called when the disk holds the first state of a member.
 func (n *Server) DiskReady() {
 	if n != nil {
-		n.watcher.disks.diskReady(n)
+		n.watcher.disks.DiskReady(&n.Node)
 	}
 }
 
@@ -78,7 +142,7 @@ func (n *Server) DiskReady() {
 // is dead.
 func (n *Server) DiskSynced() {
 	if n != nil {
-		n.watcher.disks.synced(n)
+		n.watcher.disks.Synced(&n.Node)
 	}
 }
 
@@ -86,10 +150,10 @@ func (n *Server) DiskSynced() {
 func (n *Server) DiskDamaged(wiped bool) {
 	if n != nil {
 		if wiped {
-			n.watcher.disks.diskWiped(n)
+			n.watcher.disks.DiskWiped(&n.Node)
 		}
-		n.watcher.judges.Damaged(n.id)
-		n.health.damaged = true
+		n.watcher.Checker.Damaged(n.ID)
+		n.Health.Damaged = true
 	}
 }
 
@@ -98,22 +162,22 @@ func (n *Server) DiskDamaged(wiped bool) {
 func (n *Server) JoinStarted(again bool) {
 	if n != nil {
 		n.joinStarted(again)
-		n.health.damaged = false
+		n.Health.Damaged = false
 	}
 }
 
 // DiskDisturbed is called when a fault begins that keeps the disk from its work until a time.
 func (n *Server) DiskDisturbed(until sim.Time) {
 	if n != nil {
-		n.health.disturbed(until)
+		n.Health.Disturbed(until)
 	}
 }
 
 // Slowed is called when a fault makes the server slow until a time.
 func (n *Server) Slowed(until sim.Time) {
 	if n != nil {
-		n.health.disturbed(until)
-		n.slowUntil = max(n.slowUntil, until)
+		n.Health.Disturbed(until)
+		n.SlowUntil = max(n.SlowUntil, until)
 	}
 }
 
@@ -121,29 +185,29 @@ func (n *Server) Slowed(until sim.Time) {
 // Without pre-vote, one server can disturb the cluster for ever.
 func (n *Server) PreVoteVaries() {
 	if n != nil {
-		n.watcher.progress.noPreVote = n.watcher.exempt(checker.ExemptNoPreVote, true)
+		n.watcher.progress.PreVoteVaries()
 	}
 }
 
 // Retired is called when the operator has stopped a server because it is no longer a member.
 func (n *Server) Retired() {
 	if n != nil {
-		n.watcher.counts.Retired++
+		n.watcher.Tally.Retired++
 	}
 }
 
 // Resumed is called when the machine continues after a pause.
 func (n *Server) Resumed() {
 	if n != nil {
-		n.announcedAt, n.resumedAt = n.host.LocalTime(), n.watcher.run.Now()
-		n.health.disturbed(n.resumedAt)
+		n.announcedAt, n.ResumedAt = n.Host.LocalTime(), n.watcher.Run.Now()
+		n.Health.Disturbed(n.ResumedAt)
 	}
 }
 
 // WorkQueued is called when an event has to wait because the server is busy.
 func (n *Server) WorkQueued() {
 	if n != nil {
-		n.watcher.counts.Waited++
+		n.watcher.Tally.Waited++
 	}
 }
 
@@ -151,26 +215,29 @@ func (n *Server) WorkQueued() {
 // waited for it. A server whose own input waits for more than a heartbeat interval does not work, just
 // like a link that needs so long.
 func (n *Server) InputWaited(d time.Duration) {
-	if n == nil || n.watcher.run.Now().Add(-d) < n.slowUntil {
+	if n == nil || n.watcher.Run.Now().Add(-d) < n.SlowUntil {
 		return
 	}
 	w := n.watcher
-	n.busyAt = w.run.Now()
-	if w.exempt(checker.ExemptWorkTakesTime, d > w.config.Raft.HeartbeatInterval) {
-		n.health.disturbed(n.busyAt)
-		n.announcedAt = n.host.LocalTime() // its deadline may wait too
+	n.BusyAt = w.Run.Now()
+	if w.Exempt(checker.ExemptWorkTakesTime, d > w.Config.Raft.HeartbeatInterval) {
+		n.Health.Disturbed(n.BusyAt)
+		n.announcedAt = n.Host.LocalTime() // its deadline may wait too
 	}
 }
 
 // RequestShed is called when a busy server drops a request that has waited for too long.
 func (n *Server) RequestShed() {
-	if n == nil {
-		return
+	if n != nil {
+		n.watcher.Tally.Shed++
+		n.progress.RequestShed()
 	}
-	w := n.watcher
-	w.counts.Shed++
-	if now := w.run.Now(); now > n.slowUntil {
-		w.shedAt = now
+}
+
+// OptionsChosen is called before a process starts with these options and this state machine.
+func (n *Server) OptionsChosen(c *server.Config, machine statemachine.StateMachine) {
+	if n != nil {
+		n.accounts.OptionsChosen(c, machine)
 	}
 }
 
@@ -185,12 +252,12 @@ func (n *Server) ProcessStarting(repaired bool) {
 // StartRefused is called when the process refused to start. excused says that a fault caused this.
 func (n *Server) StartRefused(err error, excused bool) {
 	if n != nil {
-		n.watcher.counts.StartsRefused++
-		n.watcher.story.StartRefused(&n.told, err)
-		n.health.disturbed(n.watcher.run.Now())
-		n.health.failed = !excused
+		n.watcher.Tally.StartsRefused++
+		n.watcher.Story.StartRefused(&n.Told, err)
+		n.Health.Disturbed(n.watcher.Run.Now())
+		n.Health.Failed = !excused
 		if excused {
-			n.watcher.disks.startRefused(n, err)
+			n.watcher.disks.StartRefused(&n.Node, err)
 		}
 	}
 }
@@ -198,7 +265,7 @@ func (n *Server) StartRefused(err error, excused bool) {
 // Failed is called when the process ends by itself, and no fault explains that.
 func (n *Server) Failed() {
 	if n != nil {
-		n.health.failed = true
+		n.Health.Failed = true
 	}
 }
 
@@ -221,9 +288,9 @@ func (n *Server) ProcessClosed(how stage.DeathCause) {
 func (n *Server) ProcessEnded(how stage.DeathCause) {
 	if n != nil {
 		n.processEnded(how)
-		n.health.down = n.watcher.run.Now()
+		n.Health.Down = n.watcher.Run.Now()
 		if how == stage.Crashed || how == stage.PowerLost || how == stage.Removed {
-			n.health.failed = false
+			n.Health.Failed = false
 		}
 	}
 }
@@ -234,7 +301,7 @@ func (n *Server) ProcessEnded(how stage.DeathCause) {
 // SyncArrived is called before the server handles a completed sync.
 func (n *Server) SyncArrived(done disk.Completion) {
 	if n != nil {
-		n.beliefs.syncs++
+		n.beliefs.SyncArrived()
 		n.writeCompleted(done)
 	}
 }
@@ -249,15 +316,15 @@ func (n *Server) PacketArrived(sent sim.Time) {
 // MessageArrived is called before the server handles a message from another server.
 func (n *Server) MessageArrived(m *raft.Message) {
 	if n != nil {
-		n.handles, n.handled, n.hearsOfLoss = true, m.Type, n.isNewLoss(m)
-		n.requestBegins(m)
-		n.watcher.story.MessageArrived(&n.told, m)
+		n.Handles, n.Handled, n.HearsOfLoss = true, m.Type, n.isNewLoss(m)
+		n.beliefs.MessageArrived(m)
+		n.watcher.Story.MessageArrived(&n.Told, m)
 		n.messageArrived(m)
-		n.accountArrival(m)
+		n.accounts.MessageArrived(m)
 		if m.Type == raft.MsgSnap {
-			n.watcher.end.pieceAt = n.watcher.run.Now()
+			n.watcher.progress.ChunkArrived()
 		}
-		if m.Type == raft.MsgReadIndex && !n.watcher.config.NoRequests {
+		if m.Type == raft.MsgReadIndex && !n.watcher.Config.NoRequests {
 			n.readForwarded(m)
 		}
 		if m.Type == raft.MsgAppResp && m.Abstaining {
@@ -271,39 +338,44 @@ func (n *Server) MessageHandled(m *raft.Message) {
 	if n == nil {
 		return
 	}
-	n.requestEnds(m)
-	if !n.watcher.config.NoReactions {
+	n.beliefs.MessageHandled(m)
+	if m.Type == raft.MsgSnapResp && n.watcher.truths.AreJudged() && n.watcher.Config.OwnCore && n.IsAlive() {
+		n.accounts.ChunkAnswered(m)
+	}
+	if !n.watcher.Config.NoReactions {
 		n.messageOver(m)
 		n.judgeTerm(m)
-		n.accountAnswer(m)
+		n.accounts.MessageHandled(m)
 	}
-	if !n.watcher.config.NoRequests {
-		n.watcher.appendAcknowledged(n, m)
-		n.watcher.story.MessageHandled(&n.told, m, len(n.writes) > 0)
+	if !n.watcher.Config.NoRequests {
+		if m.Type == raft.MsgSnapResp && !m.Reject || n.watcher.situations.AppendAcknowledged(&n.Node, m) {
+			n.followerMoved()
+		}
+		n.watcher.Story.MessageHandled(&n.Told, m, len(n.Writes) > 0)
 	}
 }
 
 // RequestArrived is called before the server handles a request.
 func (n *Server) RequestArrived(r *client.Request) {
-	if n != nil && !n.watcher.config.NoRequests {
+	if n != nil && !n.watcher.Config.NoRequests {
 		n.requestHops = r.Hops
-		n.clientAsked(r)
-		n.watcher.requestArrived(n, r)
+		n.beliefs.RequestArrived(r)
+		n.watcher.situations.RequestArrived(&n.Node, r)
 		n.readArrived(r)
-		if !n.watcher.config.NoDuties {
+		if !n.watcher.Config.NoDuties {
 			n.routedRequestArrived(r)
 			n.kept.arrived(r)
-			n.accountRequest(r)
+			n.accounts.RequestArrived(r)
 		}
 	}
 }
 
 // RequestHandled is called after that.
 func (n *Server) RequestHandled(r *client.Request) {
-	if n != nil && !n.watcher.config.NoRequests && !n.watcher.config.NoDuties {
+	if n != nil && !n.watcher.Config.NoRequests && !n.watcher.Config.NoDuties {
 		n.judgeSwallowedRequest(r)
 		n.countHeld()
-		n.accountHandled(r)
+		n.accounts.RequestHandled(r)
 	}
 }
 
@@ -311,7 +383,15 @@ func (n *Server) RequestHandled(r *client.Request) {
 func (n *Server) ChangeBegins() {
 	if n != nil {
 		n.idleBefore = n.isIdleLeader()
-		n.asked = askedChange{n.scratch.Term, n.scratch.ConfIndex}
+		st := n.FreshStatus()
+		n.asked = askedChange{st.Term, st.ConfIndex}
+	}
+}
+
+// ChangeWanted is called after that, with the change that the operator asks for.
+func (n *Server) ChangeWanted(c *raft.ConfChange) {
+	if n != nil {
+		n.beliefs.ChangeWanted(c)
 	}
 }
 
@@ -319,8 +399,22 @@ func (n *Server) ChangeBegins() {
 // the server's answer.
 func (n *Server) ChangeRequested(err error) {
 	if n != nil {
-		n.changeDecided(err)
+		n.beliefs.ChangeDecided(err)
 		n.changeRequested(err)
+	}
+}
+
+// TransferWanted is called before an operator asks the server to transfer its leadership.
+func (n *Server) TransferWanted(to uint64) {
+	if n != nil {
+		n.beliefs.TransferWanted(to)
+	}
+}
+
+// TransferDecided is called with the server's answer to that.
+func (n *Server) TransferDecided(err error) {
+	if n != nil {
+		n.beliefs.TransferDecided(err)
 	}
 }
 
@@ -328,7 +422,7 @@ func (n *Server) ChangeRequested(err error) {
 func (n *Server) EventHandled() {
 	if n != nil {
 		n.eventHandled()
-		n.handles = false
+		n.Handles = false
 	}
 }
 
@@ -337,7 +431,7 @@ func (n *Server) EventHandled() {
 // MomentReached is called at every moment at which the server can die.
 func (n *Server) MomentReached(m server.Moment) {
 	if n != nil {
-		n.watcher.counts.Moments[m]++
+		n.watcher.Tally.Moments[m]++
 	}
 }
 
@@ -345,42 +439,49 @@ func (n *Server) MomentReached(m server.Moment) {
 func (n *Server) MessageSent(m *raft.Message) {
 	if n != nil {
 		n.messageSent(m)
-		n.accountMessage(m)
+		n.accounts.MessageSent(m)
 	}
 }
 
 // MessageEncoded is called after that, with the bytes that will be sent.
 func (n *Server) MessageEncoded(m *raft.Message, encoded []byte) {
-	if n != nil && !n.watcher.config.NoPromises {
+	if n != nil && !n.watcher.Config.NoPromises {
 		n.judgeEncoding(m, encoded)
 	}
 }
 
 // RequestForwarded is called when the server forwards a request.
 func (n *Server) RequestForwarded(to uint64, r *client.Request) {
-	if n != nil && !n.watcher.config.NoRequests {
-		n.beliefs.seen.forwards++
+	if n != nil && !n.watcher.Config.NoRequests {
+		n.beliefs.RequestForwarded()
 		n.requestForwarded(to, r)
-		n.accountForward(r)
+		n.accounts.RequestForwarded(r)
 	}
 }
 
 // ReplySent is called when the server answers a client.
 func (n *Server) ReplySent(r *client.Reply) {
 	if n != nil && r.Status == client.ReplyBusy {
-		n.fullAt = n.watcher.run.Now()
+		n.progress.RefusedAsBusy()
 	}
-	if n != nil && !n.watcher.config.NoRequests {
-		n.judgeReplyClaims(r)
+	if n != nil && !n.watcher.Config.NoRequests {
+		n.beliefs.ReplySent(r)
 		n.replySent(r)
-		n.accountReply(r)
+		n.accounts.ReplySent(r)
+	}
+}
+
+// BeaconMade is called with a beacon that the server sends to a front.
+func (n *Server) BeaconMade(b *client.Beacon) {
+	if n != nil {
+		n.beliefs.BeaconMade(b)
 	}
 }
 
 // BeaconSent is called when the server tells a front that it leads.
 func (n *Server) BeaconSent() {
 	if n != nil {
-		n.watcher.counts.Routing.Beacons++
+		n.watcher.Tally.Routing.Beacons++
 	}
 }
 
@@ -388,8 +489,8 @@ func (n *Server) BeaconSent() {
 // are applied.
 func (n *Server) ApplyDeferred() {
 	if n != nil {
-		n.watcher.counts.Practice.AppliedLater++
-		n.batchAt = n.watcher.run.Now()
+		n.watcher.Tally.Practice.AppliedLater++
+		n.progress.ApplyDeferred()
 	}
 }
 
@@ -398,35 +499,35 @@ func (n *Server) ApplyDeferred() {
 // Recovered is called when the server has read its disk.
 func (n *Server) Recovered(initial *raft.InitialState) {
 	if n != nil {
-		n.handles = false
-		n.replay = replay{last: initial.Offset + uint64(len(initial.Entries))}
-		if !n.watcher.config.NoLogs {
+		n.Handles = false
+		n.progress.Recovered(initial)
+		if !n.watcher.Config.NoLogs {
 			n.recovered(initial)
-			n.openAccounts(initial)
+			n.accounts.Recovered(initial)
 		} else {
-			n.watcher.story.Started(&n.told)
+			n.watcher.Story.Started(&n.Told)
 		}
-		if !n.health.failed || !n.watcher.config.OnlyClients {
-			n.health.disturbed(n.watcher.run.Now())
+		if !n.Health.Failed || !n.watcher.Config.OnlyClients {
+			n.Health.Disturbed(n.watcher.Run.Now())
 		}
-		n.health.failed = false
+		n.Health.Failed = false
 	}
 }
 
 // ReadyReceived is called when the core has returned a Ready, before the server acts on it.
 func (n *Server) ReadyReceived(rd *raft.Ready, st *raft.Status) {
-	if n != nil && !n.watcher.config.NoLogs {
-		n.accountReady(rd, st)
+	if n != nil && !n.watcher.Config.NoLogs {
+		n.accounts.ReadyReceived(rd, st)
 		n.readyReceived(rd, st)
 	}
 }
 
 // Applied is called when the state machine has executed an entry.
 func (n *Server) Applied(e *raft.Entry, outcomes []statemachine.Outcome, hash uint64) {
-	if n != nil && !n.watcher.config.NoStates {
+	if n != nil && !n.watcher.Config.NoStates {
 		n.applied(e, outcomes, hash)
-		n.noteReplay(e)
-		n.accountEntry(e, outcomes)
+		n.progress.Applied(e)
+		n.accounts.Applied(e, outcomes)
 	}
 }
 
@@ -434,20 +535,20 @@ func (n *Server) Applied(e *raft.Entry, outcomes []statemachine.Outcome, hash ui
 // it is in force (observe.go).
 func (n *Server) Configured(conf *raft.ConfState) {
 	if n != nil {
-		n.committedAt = n.watcher.run.Now()
-		n.watcher.counts.Configurations++
-		n.configurationApplied(conf)
+		n.CommittedAt = n.watcher.Run.Now()
+		n.watcher.Tally.Configurations++
+		n.beliefs.ConfigurationApplied(conf)
 		if len(conf.Outgoing) > 0 {
-			n.watcher.counts.JointConfigurations++
+			n.watcher.Tally.JointConfigurations++
 		}
 	}
 }
 
 // ReadConfirmed is called when the server knows which state a read must see.
 func (n *Server) ReadConfirmed(client, seq, term uint64) {
-	if n != nil && !n.watcher.config.NoRequests {
+	if n != nil && !n.watcher.Config.NoRequests {
 		n.readConfirmed(client, seq, term)
-		n.accountConfirmation(client, seq)
+		n.accounts.ReadConfirmed(client, seq)
 	}
 }
 
@@ -455,40 +556,47 @@ func (n *Server) ReadConfirmed(client, seq, term uint64) {
 
 // Proposed is called when the core has accepted a proposal as the entry at index, or refused it.
 func (n *Server) Proposed(index uint64, err error) {
-	if n != nil && !n.watcher.config.NoRequests {
-		n.proposalDecided(err)
+	if n != nil && !n.watcher.Config.NoRequests {
+		n.beliefs.ProposalDecided(err)
 		n.proposalAnswered(index, err)
-		n.accountProposal(index, err)
+		n.accounts.Proposed(index, err)
 	}
 }
 
 // ReadAsked is called when the core has taken a read of its host, or refused it.
 func (n *Server) ReadAsked(context uint64, err error) {
-	if n != nil && err == nil && !n.watcher.config.NoRequests {
-		n.readTaken(n.id, context)
+	if n != nil && err == nil && !n.watcher.Config.NoRequests {
+		n.readTaken(n.ID, context)
 	}
 	if n != nil {
-		n.accountQuestion(context, err)
+		n.accounts.ReadAsked(context, err)
 	}
 }
 
 // SnapshotAsked is called before an operator asks the server for a snapshot, and after its answer.
 func (n *Server) SnapshotAsked(begins bool) {
 	if n != nil {
-		n.snapshotAsked = begins
-		n.accounts.snapshots.asked = true
+		n.IsAskedForSnapshot = begins
+		n.accounts.SnapshotAsked()
+	}
+}
+
+// SnapshotDecided is called with the server's answer.
+func (n *Server) SnapshotDecided(err error) {
+	if n != nil {
+		n.beliefs.SnapshotDecided(err)
 	}
 }
 
 // SnapshotTaken is called when the state machine has made a snapshot.
 func (n *Server) SnapshotTaken(meta *raft.SnapshotMeta) {
 	if n != nil {
-		n.watcher.counts.Snapshots++
-		n.watcher.story.SnapshotTaken(&n.told, meta)
-		n.judgeSnapshotDue(meta)
-		n.snapshotBegun(meta)
+		n.watcher.Tally.Snapshots++
+		n.watcher.Story.SnapshotTaken(&n.Told, meta)
+		n.accounts.SnapshotTaken(meta)
+		n.beliefs.SnapshotBegun(meta)
 		if len(meta.ConfState.Outgoing) > 0 {
-			n.watcher.counts.JointSnapshots++
+			n.watcher.Tally.JointSnapshots++
 		}
 	}
 }
@@ -496,29 +604,29 @@ func (n *Server) SnapshotTaken(meta *raft.SnapshotMeta) {
 // SnapshotSaved is called when a snapshot is durable.
 func (n *Server) SnapshotSaved() {
 	if n != nil {
-		n.watcher.counts.SnapshotsSaved++
+		n.watcher.Tally.SnapshotsSaved++
 	}
 }
 
 // SnapshotDurable is called with a snapshot that is durable, before the core knows that.
 func (n *Server) SnapshotDurable(meta *raft.SnapshotMeta) {
-	if n != nil && !n.watcher.config.NoLogs {
+	if n != nil && !n.watcher.Config.NoLogs {
 		n.upkeep.saved = meta.Index
-		n.snapshotEnded(meta, false)
-		n.watcher.story.SnapshotDurable(&n.told, meta.Index)
+		n.beliefs.SnapshotEnded(meta, false)
+		n.watcher.Story.SnapshotDurable(&n.Told, meta.Index)
 		n.judgeCompaction(meta)
-		n.accountSaved(meta)
+		n.accounts.SnapshotDurable(meta)
 	}
 }
 
 // SnapshotInstalled is called when a snapshot of the leader has replaced the state.
 func (n *Server) SnapshotInstalled(meta *raft.SnapshotMeta, hash uint64) {
 	if n != nil {
-		n.watcher.counts.Installations++
-		n.snapshotEnded(meta, true)
-		n.accountInstalled(meta.Index)
-		if !n.watcher.config.NoLogs {
-			n.watcher.judges.Restored(n.id, meta.Index, meta.Term, hash)
+		n.watcher.Tally.Installations++
+		n.beliefs.SnapshotEnded(meta, true)
+		n.accounts.SnapshotInstalled(meta.Index)
+		if !n.watcher.Config.NoLogs {
+			n.watcher.Checker.Restored(n.ID, meta.Index, meta.Term, hash)
 		}
 		n.traceRestored(meta.Index, hash)
 	}
@@ -527,10 +635,10 @@ func (n *Server) SnapshotInstalled(meta *raft.SnapshotMeta, hash uint64) {
 // Compacted is called when the log may drop the entries up to index.
 func (n *Server) Compacted(index uint64) {
 	if n != nil {
-		n.watcher.counts.Compactions++
+		n.watcher.Tally.Compactions++
 		n.upkeep.compacted = index
-		if !n.watcher.config.NoLogs {
-			n.watcher.judges.Compacted(n.id, index)
+		if !n.watcher.Config.NoLogs {
+			n.watcher.Checker.Compacted(n.ID, index)
 		}
 	}
 }
@@ -550,36 +658,36 @@ func (f *Front) MessageMissed(lookup bool) {
 	switch {
 	case f == nil:
 	case lookup:
-		f.watcher.counts.Routing.RegistryDown++
+		f.watcher.Tally.Routing.RegistryDown++
 	default:
-		f.watcher.counts.Routing.FrontDown++
+		f.watcher.Tally.Routing.FrontDown++
 	}
 }
 
 // BeaconArrived is called when a leader tells the front that it leads.
 func (f *Front) BeaconArrived(b *client.Beacon) {
 	if f != nil {
-		f.announced.Hear(b.Leader, b.Term, int64(f.watcher.run.Now()))
+		f.announced.Hear(b.Leader, b.Term, int64(f.watcher.Run.Now()))
 	}
 }
 
 // RequestSent is called when the front sends a request to a server.
 func (f *Front) RequestSent(to uint64, r *client.Request) {
-	if f != nil && !f.watcher.config.NoRequests {
+	if f != nil && !f.watcher.Config.NoRequests {
 		f.judgeBalancing(to, r)
 	}
 }
 
 // ReplySent is called when the front answers a client.
 func (f *Front) ReplySent(r *client.Reply) {
-	if f != nil && !f.watcher.config.NoRequests {
+	if f != nil && !f.watcher.Config.NoRequests {
 		f.judgeNamedLeader(r)
 	}
 }
 
 // EventHandled is called after every event with the number of requests that the front keeps.
 func (f *Front) EventHandled(kept int) {
-	if f != nil && !f.watcher.config.NoRequests {
+	if f != nil && !f.watcher.Config.NoRequests {
 		f.judgeQueueLength(kept)
 	}
 }
@@ -587,20 +695,20 @@ func (f *Front) EventHandled(kept int) {
 // MembersReplaced is called when the operator gives the front a new list of members.
 func (f *Front) MembersReplaced() {
 	if f != nil {
-		f.watcher.counts.Routing.FrontLists++
+		f.watcher.Tally.Routing.FrontLists++
 	}
 }
 
 // OutageChanged is called when an outage begins or ends. out says whether one is in effect.
 func (f *Front) OutageChanged(out bool) {
 	if f != nil {
-		f.out, f.worksSince = out, f.watcher.run.Now()
+		f.progress.OutageChanged(out, f.watcher.Run.Now())
 	}
 }
 
 // Stopped is called when an outage or the end of the run ends the front, with its counters.
 func (f *Front) Stopped(n front.Counters) {
 	if f != nil {
-		addFrontCounts(&f.watcher.counts.Routing, &n)
+		addFrontCounts(&f.watcher.Tally.Routing, &n)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -12,13 +13,11 @@ import (
 // This file judges what a leader sends to a follower. It compares that with the answers of the
 // follower, because the leader knows nothing else about the log there.
 
-// follower is what a leader has heard from a follower in its term.
+// follower adds what only the judges of this package need.
 type follower struct {
-	epoch   uint64 // of the membership that the leader sends to
-	known   bool   // the leader has sent it something
-	away    bool   // it was not a member in a later configuration
-	acked   uint64 // the last entry that the follower has acknowledged
-	refused bool   // the follower has refused an append
+	facts.Follower
+	known   bool // the leader has sent it something
+	refused bool // the follower has refused an append
 	// asked: the follower has said that it may have lost entries, even if that was long ago. The leader
 	// then sends it an append without entries, and waits for the answer.
 	asked bool
@@ -27,17 +26,12 @@ type follower struct {
 	lossRound uint64
 	refusal   refusedAppend
 	hint      newestHint
-	told      toldCommit
 	waiting   int // appends with entries since its last answer
 	// sent is the last entry that it was sent since it last refused an append, and last is the last
 	// entry of the newest append.
 	sent, last uint64
 	repeats    repeats
-	// snapshot is the last entry of the snapshot that was last sent. Other cores may send a part of it again
-	// when the follower no longer needs it.
-	snapshot uint64
-	answered sentRound // the newest round that it has answered
-	round    uint64    // its number. Rounds that begin at the same time share answered.
+	round      uint64 // of Answered. Rounds that begin at the same time share that.
 	// reached is the last entry that was sent before the newest heartbeat. It is 0 if the follower has
 	// answered an append since.
 	reached  uint64
@@ -74,19 +68,14 @@ type duty struct {
 	append bool
 }
 
-// leads reports whether the server leads this term, as of its last Ready.
-func (n *Server) leads(term uint64) bool {
-	return n.status.Role == raft.StateLeader && n.status.Term == term
-}
-
 // forgetFollowers is called when the server begins to lead a term.
 func (n *Server) forgetFollowers() {
 	n.followers = n.followers[:0]
 	for range n.watcher.servers {
 		n.followers = append(n.followers, follower{})
 	}
-	n.newestRound, n.rounds, n.readRounds = 0, [roundsKept]sentRound{}, readRounds{}
-	n.electedAt = n.watcher.run.Now()
+	n.newestRound, n.rounds, n.readRounds = 0, [roundsKept]facts.SentRound{}, readRounds{}
+	n.ElectedAt = n.watcher.Run.Now()
 }
 
 // isNewLoss reports whether a message tells a leader for the first time that a follower may have lost entries.
@@ -94,43 +83,43 @@ func (n *Server) isNewLoss(m *raft.Message) bool {
 	if m.Type != raft.MsgAppResp || !m.Reject || !m.Abstaining {
 		return false
 	}
-	return !n.watcher.config.OwnCore || m.From == 0 || m.From > uint64(len(n.followers)) || m.Round > n.followers[m.From-1].lossRound
+	return !n.watcher.Config.OwnCore || m.From == 0 || m.From > uint64(len(n.followers)) || m.Round > n.followers[m.From-1].lossRound
 }
 
 // followerAnswered is called when an answer of a follower arrives.
 func (n *Server) followerAnswered(m *raft.Message) {
-	if !n.leads(m.Term) || m.From > uint64(len(n.followers)) {
+	if !n.Leads(m.Term) || m.From > uint64(len(n.followers)) {
 		return
 	}
 	f := &n.followers[m.From-1]
-	f.heardAt = n.watcher.run.Now()
+	f.heardAt = n.watcher.Run.Now()
 	n.roundAnswered(f, m)
 	f.round = max(f.round, m.Round)
-	if f.epoch != m.Epoch {
+	if f.Epoch != m.Epoch {
 		return
 	}
 	f.waiting = 0
-	f.told.answered(f, m)
+	f.notePatience(m)
 	switch {
 	case m.Type == raft.MsgHeartbeatResp:
 		f.repeats.excused()
 		f.asked = f.asked || m.Abstaining
-		if f.acked < f.reached && !f.away && f.acked+1 >= n.status.FirstIndex {
+		if f.Acked < f.reached && !f.Away && f.Acked+1 >= n.Status.FirstIndex {
 			n.duty = duty{to: m.From, append: true}
 		}
 	case m.Type != raft.MsgAppResp:
 	case !m.Reject:
 		n.noteAcknowledgement(f, m)
-		f.acked, f.reached, f.refusal = max(f.acked, m.Index), 0, refusedAppend{}
+		f.Acked, f.reached, f.refusal = max(f.Acked, m.Index), 0, refusedAppend{}
 		f.asked = f.asked && m.Index < f.last
 	default:
 		f.refused, f.sent, f.last, f.reached = true, 0, 0, 0
 		f.repeats.excused()
-		if n.hearsOfLoss {
-			f.acked, f.lossRound = 0, m.Round
+		if n.HearsOfLoss {
+			f.Acked, f.lossRound = 0, m.Round
 		}
-		if n.hearsOfLoss || m.Index > f.acked {
-			n.duty = duty{to: m.From, lacks: true, has: max(m.RejectHint, f.acked)}
+		if n.HearsOfLoss || m.Index > f.Acked {
+			n.duty = duty{to: m.From, lacks: true, has: max(m.RejectHint, f.Acked)}
 			if !f.hint.outdates(m) {
 				f.refusal.at = m.Index
 			}
@@ -143,7 +132,7 @@ func (n *Server) followerAnswered(m *raft.Message) {
 
 // heartbeatSent is called when a leader sends a heartbeat.
 func (n *Server) heartbeatSent(m *raft.Message) {
-	if n.leads(m.Term) && m.To <= uint64(len(n.followers)) {
+	if n.Leads(m.Term) && m.To <= uint64(len(n.followers)) {
 		f := &n.followers[m.To-1]
 		f.reached = f.last
 	}
@@ -154,40 +143,40 @@ func (n *Server) heartbeatSent(m *raft.Message) {
 func (n *Server) judgeDuty(m *raft.Message) {
 	d := n.duty
 	n.duty = duty{}
-	if !d.append || !n.watcher.config.OwnCore || !n.host.Running() || n.host.Dying() {
+	if !d.append || !n.watcher.Config.OwnCore || !n.Host.Running() || n.Host.Dying() {
 		return
 	}
-	st, f := &n.scratch, &n.followers[d.to-1]
-	if n.host.ReadStatus(st); st.Role == raft.StateLeader && st.Term == m.Term {
-		n.watcher.addFinding(checker.Liveness, "loss-not-noticed", n.id, fmt.Sprintf(
+	st, f := n.FreshStatus(), &n.followers[d.to-1]
+	if st.Role == raft.StateLeader && st.Term == m.Term {
+		n.watcher.AddFinding(checker.Liveness, "loss-not-noticed", n.ID, fmt.Sprintf(
 			"n%d leads term %d. n%d has answered a heartbeat, but not the append of entry %d before it, and n%d does not ask for that",
-			n.id, m.Term, d.to, f.reached, n.id))
+			n.ID, m.Term, d.to, f.reached, n.ID))
 		f.reached = 0
 	}
 }
 
 // judgeReplication is called when a leader sends entries or a part of a snapshot to a follower.
 func (n *Server) judgeReplication(m *raft.Message) {
-	if !n.leads(m.Term) || m.To > uint64(len(n.followers)) {
+	if !n.Leads(m.Term) || m.To > uint64(len(n.followers)) {
 		return
 	}
 	f := &n.followers[m.To-1]
-	if f.epoch != m.Epoch {
-		if f.known && !f.away && n.watcher.config.OwnCore {
-			n.watcher.addFinding(checker.ConfigurationSafety, "member-counted-anew", n.id, fmt.Sprintf(
+	if f.Epoch != m.Epoch {
+		if f.known && !f.Away && n.watcher.Config.OwnCore {
+			n.watcher.AddFinding(checker.ConfigurationSafety, "member-counted-anew", n.ID, fmt.Sprintf(
 				"n%d leads term %d and takes n%d for a new member since entry %d. It was a member all the time, and the leader knew it since entry %d",
-				n.id, m.Term, m.To, m.Epoch, f.epoch))
+				n.ID, m.Term, m.To, m.Epoch, f.Epoch))
 		}
-		*f = follower{epoch: m.Epoch, heardAt: f.heardAt, answered: f.answered, round: f.round, lastRead: f.lastRead}
+		*f = follower{Epoch: m.Epoch, heardAt: f.heardAt, Answered: f.Answered, round: f.round, lastRead: f.lastRead}
 	}
 	f.known = true
 	n.noteSearch(f, m)
 	if d := &n.duty; d.to == m.To {
 		d.append = false
-		if d.lacks && m.Type == raft.MsgApp && m.Index > d.has && n.watcher.config.OwnCore {
-			n.watcher.addFinding(checker.Bound, "refusal-disregarded", n.id, fmt.Sprintf(
+		if d.lacks && m.Type == raft.MsgApp && m.Index > d.has && n.watcher.Config.OwnCore {
+			n.watcher.AddFinding(checker.Bound, "refusal-disregarded", n.ID, fmt.Sprintf(
 				"n%d leads term %d. n%d has refused an append because it lacks the entries after %d, and the next one begins after entry %d",
-				n.id, m.Term, m.To, d.has, m.Index))
+				n.ID, m.Term, m.To, d.has, m.Index))
 		}
 		d.lacks = false
 	}
@@ -195,14 +184,14 @@ func (n *Server) judgeReplication(m *raft.Message) {
 	switch {
 	case m.Type == raft.MsgSnap:
 		f.last, f.reached = 0, 0
-		if m.Index != f.snapshot || n.watcher.config.OwnCore && f.acked+1 >= n.status.FirstIndex {
-			f.snapshot = m.Index
+		if m.Index != f.Snapshot || n.watcher.Config.OwnCore && f.Acked+1 >= n.Status.FirstIndex {
+			f.Snapshot = m.Index
 			n.judgeSnapshotNeeded(f, m)
 		}
 	case len(m.Entries) > 0:
-		if f.waiting++; f.waiting == n.maxWaiting() && n.watcher.config.Limited {
-			n.watcher.addFinding(checker.Bound, "appends-without-answer", n.id, fmt.Sprintf(
-				"n%d has sent %d appends with entries to n%d since it last got an answer from there", n.id, f.waiting, m.To))
+		if f.waiting++; f.waiting == n.maxWaiting() && n.watcher.Config.Limited {
+			n.watcher.AddFinding(checker.Bound, "appends-without-answer", n.ID, fmt.Sprintf(
+				"n%d has sent %d appends with entries to n%d since it last got an answer from there", n.ID, f.waiting, m.To))
 		}
 		first := m.Entries[0].Index
 		if first <= f.last && !n.judgeRepeat(f, m) {
@@ -222,10 +211,10 @@ func (n *Server) judgeRefused(f *follower, m *raft.Message) {
 	if r.at == 0 {
 		return
 	}
-	if r.passed++; r.passed == maxPassed && n.watcher.config.OwnCore {
-		n.watcher.addFinding(checker.Liveness, "refused-again", n.id, fmt.Sprintf(
+	if r.passed++; r.passed == maxPassed && n.watcher.Config.OwnCore {
+		n.watcher.AddFinding(checker.Liveness, "refused-again", n.ID, fmt.Sprintf(
 			"n%d leads term %d. n%d has refused an append because it lacks entry %d, and n%d has sent it %d more appends, none of them with earlier entries",
-			n.id, m.Term, m.To, r.at, n.id, maxPassed))
+			n.ID, m.Term, m.To, r.at, n.ID, maxPassed))
 	}
 }
 
@@ -234,14 +223,14 @@ func (n *Server) judgeRefused(f *follower, m *raft.Message) {
 // the next heartbeat.
 func (n *Server) judgeNewEntries(rd *raft.Ready) {
 	w := n.watcher
-	if len(rd.Entries) == 0 || w.config.NoReactions || !w.config.OwnCore || w.config.Raft.DisableParallelAppend || !n.leads(n.status.Term) {
+	if len(rd.Entries) == 0 || w.Config.NoReactions || !w.Config.OwnCore || w.Config.Raft.DisableParallelAppend || !n.Leads(n.Status.Term) {
 		return
 	}
-	if w.exempt(checker.ExemptChangingOptions, n.accounts.options.Raft.DisableParallelAppend) {
+	if w.Exempt(checker.ExemptChangingOptions, n.accounts.Options().Raft.DisableParallelAppend) {
 		return
 	}
 	newest := &rd.Entries[len(rd.Entries)-1]
-	if newest.Term != n.status.Term {
+	if newest.Term != n.Status.Term {
 		return
 	}
 	for i := range rd.Entries {
@@ -251,13 +240,13 @@ func (n *Server) judgeNewEntries(rd *raft.Ready) {
 	}
 	for i := range n.followers {
 		f, to := &n.followers[i], uint64(i+1)
-		if f.last == 0 || f.acked != f.last || f.asked || f.waiting > 0 || f.away || newest.Index <= f.last {
+		if f.last == 0 || f.Acked != f.last || f.asked || f.waiting > 0 || f.Away || newest.Index <= f.last {
 			continue
 		}
 		if !sendsEntries(rd.Messages, to) {
-			w.addFinding(checker.Liveness, "entries-held-back", n.id, fmt.Sprintf(
+			w.AddFinding(checker.Liveness, "entries-held-back", n.ID, fmt.Sprintf(
 				"n%d leads term %d and does not send n%d the new entry %d, although n%d has acknowledged everything that it was sent, up to entry %d",
-				n.id, n.status.Term, to, newest.Index, to, f.last))
+				n.ID, n.Status.Term, to, newest.Index, to, f.last))
 		}
 	}
 }
@@ -290,19 +279,19 @@ func (r *repeats) excused() { r.answered, r.idle = true, max(r.idle-1, 0) }
 // judgeRepeat is called when a leader sends entries again. It reports whether the leader has no
 // reason to do so.
 func (n *Server) judgeRepeat(f *follower, m *raft.Message) (idle bool) {
-	r, now := &f.repeats, n.watcher.run.Now()
+	r, now := &f.repeats, n.watcher.Run.Now()
 	switch {
 	case r.answered:
 		r.answered = false
 		return false
-	case now.Sub(r.at) >= n.watcher.config.Raft.HeartbeatInterval/2:
+	case now.Sub(r.at) >= n.watcher.Config.Raft.HeartbeatInterval/2:
 		r.at = now
 		return false
 	}
-	if r.idle++; r.idle == maxRepeats && n.watcher.config.Limited {
-		n.watcher.addFinding(checker.Bound, "repeated-too-often", n.id, fmt.Sprintf(
+	if r.idle++; r.idle == maxRepeats && n.watcher.Config.Limited {
+		n.watcher.AddFinding(checker.Bound, "repeated-too-often", n.ID, fmt.Sprintf(
 			"n%d leads term %d and sends n%d the entries from %d on again. It has now done so %d times without a reason: n%d refused nothing and answered no heartbeat",
-			n.id, m.Term, m.To, m.Entries[0].Index, maxRepeats, m.To))
+			n.ID, m.Term, m.To, m.Entries[0].Index, maxRepeats, m.To))
 	}
 	return true
 }
@@ -310,7 +299,7 @@ func (n *Server) judgeRepeat(f *follower, m *raft.Message) (idle bool) {
 // maxWaiting returns a number of appends that no leader sends without an answer. It allows for a few
 // more than the limit, because the leader begins anew when the membership changes.
 func (n *Server) maxWaiting() int {
-	limit := cmp.Or(n.watcher.config.Raft.MaxInflight, 256)
+	limit := cmp.Or(n.watcher.Config.Raft.MaxInflight, 256)
 	return limit + 16
 }
 
@@ -320,20 +309,30 @@ func (n *Server) maxWaiting() int {
 // because the leader begins with an append after its last entry (paper §5.3). Other cores may begin
 // elsewhere.
 func (n *Server) judgeSnapshotNeeded(f *follower, m *raft.Message) {
-	if !n.watcher.config.Limited {
+	if !n.watcher.Config.Limited {
 		return
 	}
-	before := n.status.FirstIndex - 1
+	before := n.Status.FirstIndex - 1
 	why := ""
 	switch {
-	case f.acked >= before:
-		why = fmt.Sprintf("n%d has acknowledged the log up to entry %d", m.To, f.acked)
-	case n.watcher.config.OwnCore && !f.refused && before <= n.lastAtElection && n.configuredAt < n.electedAt:
+	case f.Acked >= before:
+		why = fmt.Sprintf("n%d has acknowledged the log up to entry %d", m.To, f.Acked)
+	case n.watcher.Config.OwnCore && !f.refused && before <= n.LastAtElection && n.ConfiguredAt < n.ElectedAt:
 		why = fmt.Sprintf("n%d has refused no entry in this term", m.To)
 	default:
 		return
 	}
-	n.watcher.addFinding(checker.Bound, "needless-snapshot", n.id, fmt.Sprintf(
+	n.watcher.AddFinding(checker.Bound, "needless-snapshot", n.ID, fmt.Sprintf(
 		"n%d leads term %d and sends n%d the snapshot of entry %d, but its log has all entries from %d on, and %s",
-		n.id, n.status.Term, m.To, m.Index, n.status.FirstIndex, why))
+		n.ID, n.Status.Term, m.To, m.Index, n.Status.FirstIndex, why))
+}
+
+// notePatience is called when an answer of the follower arrives.
+func (f *follower) notePatience(m *raft.Message) {
+	if m.Round >= f.round && (m.Type == raft.MsgHeartbeatResp || m.Type == raft.MsgAppResp && m.Index >= f.Acked) {
+		f.Told.Patient = m.Patient
+	}
+	if m.Reject || m.Type == raft.MsgSnapResp {
+		f.Told.Index = 0 // the appends may be lost
+	}
 }

@@ -20,10 +20,10 @@ func TestLeaderGoesBackAfterRefusal(t *testing.T) {
 		"the leader never goes back":     {[]any{9, 9, 9}, 1},
 		"it sends only later entries":    {[]any{10, 11, 12, 13}, 1},
 	} {
-		w, _, _ := newWaitingRun()
-		w.config.OwnCore = true
+		w, _ := newCalmRun()
+		w.Config.OwnCore = true
 		n := w.servers[0]
-		n.status = raft.Status{ID: 1, Role: raft.StateLeader, Term: 2, FirstIndex: 1}
+		n.Status = raft.Status{ID: 1, Role: raft.StateLeader, Term: 2, FirstIndex: 1}
 		n.forgetFollowers()
 		answer := func(index uint64, refused bool) {
 			n.followerAnswered(&raft.Message{Type: raft.MsgAppResp, From: 2, To: 1, Term: 2, Index: index, Reject: refused})
@@ -37,7 +37,7 @@ func TestLeaderGoesBackAfterRefusal(t *testing.T) {
 				answer(20, false)
 			}
 		}
-		if found := w.findings.All(); len(found) != tc.want {
+		if found := w.Config.Findings.All(); len(found) != tc.want {
 			t.Errorf("%s: %d reports, want %d: %v", name, len(found), tc.want, found)
 		}
 	}
@@ -54,10 +54,10 @@ func TestNewEntriesLeaveAtOnce(t *testing.T) {
 		"all acknowledged":      {[]raft.Message{{Type: raft.MsgAppResp, Index: 5}}, 1},
 		"acknowledged and lost": {[]raft.Message{{Type: raft.MsgAppResp, Index: 5}, {Type: raft.MsgHeartbeatResp, Abstaining: true}}, 0},
 	} {
-		w, _, _ := newWaitingRun()
-		w.config.OwnCore = true
+		w, _ := newCalmRun()
+		w.Config.OwnCore = true
 		n := w.servers[0]
-		n.status = raft.Status{ID: 1, Role: raft.StateLeader, Term: 2, FirstIndex: 1}
+		n.Status = raft.Status{ID: 1, Role: raft.StateLeader, Term: 2, FirstIndex: 1}
 		n.forgetFollowers()
 		n.judgeReplication(&raft.Message{Type: raft.MsgApp, From: 1, To: 2, Term: 2, Index: 4, Entries: []raft.Entry{{Index: 5, Term: 2}}})
 		for _, m := range tc.answers {
@@ -65,7 +65,7 @@ func TestNewEntriesLeaveAtOnce(t *testing.T) {
 			n.followerAnswered(&m)
 		}
 		n.judgeNewEntries(&raft.Ready{Entries: []raft.Entry{{Index: 6, Term: 2}}}) // without a message
-		if found := w.findings.All(); len(found) != tc.want {
+		if found := w.Config.Findings.All(); len(found) != tc.want {
 			t.Errorf("%s: %d reports, want %d: %v", name, len(found), tc.want, found)
 		}
 	}

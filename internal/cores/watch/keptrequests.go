@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/raft"
 	"raftsim/raft/client"
 )
@@ -22,9 +23,6 @@ type keptRequests struct {
 // operationID names an operation by the number in its requests, as servers do. The checkers and the
 // history have workload.Operation of that number.
 type operationID struct{ client, seq uint64 }
-
-// roomyLog is a limit for the bytes of kept requests that no run reaches.
-const roomyLog = 1 << 20
 
 // arrived notes a request that the server is given.
 func (k *keptRequests) arrived(r *client.Request) {
@@ -47,20 +45,20 @@ func (n *Server) judgeUnkept(r *client.Reply) {
 	if r.Status == client.ReplyOK {
 		k.answered[r.Client%uint64(len(k.answered))] = id
 	}
-	c := &w.config.Server
-	if r.Status != client.ReplyUnavailable || id != k.current || k.asked > c.Reforward || c.MaxWaiting < manyWaiting || w.config.Raft.MaxUncommittedBytes < roomyLog {
+	c := &w.Config.Server
+	if r.Status != client.ReplyUnavailable || id != k.current || k.asked > c.Reforward || c.MaxWaiting < facts.ManyWaiting || w.Config.Raft.MaxUncommittedBytes < facts.RoomyLog {
 		return
 	}
-	if st := n.host.Status(); st.Role != raft.StateLeader {
-		w.addFinding(checker.Routing, "request-not-kept", n.id, fmt.Sprintf(
-			"n%d refuses c%d's request #%d because it knows no leader, but may keep %d requests and was only given %d", n.id, r.Client, r.Seq, c.Reforward, k.asked))
+	if st := n.Host.Status(); st.Role != raft.StateLeader {
+		w.AddFinding(checker.Routing, "request-not-kept", n.ID, fmt.Sprintf(
+			"n%d refuses c%d's request #%d because it knows no leader, but may keep %d requests and was only given %d", n.ID, r.Client, r.Seq, c.Reforward, k.asked))
 	}
 }
 
 // judgeForwardedAgain checks a request that a server forwards.
 func (n *Server) judgeForwardedAgain(r *client.Request) {
 	if id := (operationID{r.Client, r.Seq}); n.kept.answered[r.Client%uint64(len(n.kept.answered))] == id {
-		n.watcher.addFinding(checker.Routing, "forwarded-after-answer", n.id, fmt.Sprintf(
-			"n%d forwards c%d's request #%d, which it has answered", n.id, r.Client, r.Seq))
+		n.watcher.AddFinding(checker.Routing, "forwarded-after-answer", n.ID, fmt.Sprintf(
+			"n%d forwards c%d's request #%d, which it has answered", n.ID, r.Client, r.Seq))
 	}
 }

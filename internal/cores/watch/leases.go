@@ -17,32 +17,21 @@ import (
 // still together with its clock.
 func (n *Server) judgeLeases(term uint64) {
 	w := n.watcher
-	if !w.config.Raft.LeaseReads || w.leasesVoid {
+	if !w.Config.Raft.LeaseReads || w.leasesVoid {
 		return
 	}
 	for _, o := range w.servers {
-		if o == n || !o.host.Running() {
+		if o == n || !o.Host.Running() {
 			continue
 		}
-		if held, _ := o.host.LeaseHeld(); !held {
+		if held, _ := o.Host.LeaseHeld(); !held {
 			continue
 		}
-		if st := o.host.Status(); st.Term < term {
-			w.addAgainst(checker.Evidence{Kind: kind.UsedLease + " " + kind.Led, Node: o.id, Term: st.Term},
-				checker.Linearizability, "lease-overlaps-leader", o.id,
-				fmt.Sprintf("n%d won term %d while n%d still has a lease in term %d", n.id, term, o.id, st.Term))
+		if st := o.Host.Status(); st.Term < term {
+			w.AddAgainst(checker.Evidence{Kind: kind.UsedLease + " " + kind.Led, Node: o.ID, Term: st.Term},
+				checker.Linearizability, "lease-overlaps-leader", o.ID,
+				fmt.Sprintf("n%d won term %d while n%d still has a lease in term %d", n.ID, term, o.ID, st.Term))
 		}
-	}
-}
-
-// judgeLeaseInTransfer is called with each Ready of package raft. The election that a leader asks for ignores its lease, and
-// may begin at any later time of the term.
-func (n *Server) judgeLeaseInTransfer(st *raft.Status) {
-	if st.Role != raft.StateLeader || st.Transferee == raft.None && n.handedOver != st.Term {
-		return
-	}
-	if held, _ := n.host.LeaseHeld(); held {
-		n.untrue(checker.Linearizability, "lease-during-transfer", "has a lease in term %d, although it has begun to transfer its leadership", st.Term)
 	}
 }
 
@@ -54,27 +43,27 @@ const leaselessTimeouts = 8
 // lease, unless it has asked another server to stand for election in this term (thesis §6.4.1). Without
 // a lease it answers the same reads, but each takes a round of messages.
 func (n *Server) judgeMissingLease() {
-	w, st := n.watcher, &n.status
-	if !w.config.Raft.LeaseReads || st.Role != raft.StateLeader {
+	w, st := n.watcher, &n.Status
+	if !w.Config.Raft.LeaseReads || st.Role != raft.StateLeader {
 		n.leaseless = 0
 		return
 	}
-	held, known := n.host.LeaseHeld()
-	if held || !known || st.Transferee != raft.None || n.handedOver == st.Term || n.owed.term != st.Term || n.owed.committed == sim.Never ||
-		w.clocksBroken || w.config.Costs || !w.leasesOutlastHeartbeats() || w.run.Now() < n.reachesQuorumSince().Add(n.timeouts(2)) {
+	held, known := n.Host.LeaseHeld()
+	if held || !known || st.Transferee != raft.None || n.HandedOver == st.Term || n.owed.term != st.Term || n.owed.committed == sim.Never ||
+		w.HasBrokenClocks || w.Config.Costs || !w.leasesOutlastHeartbeats() || w.Run.Now() < n.ReachesQuorumSince().Add(n.Timeouts(2)) {
 		n.leaseless = 0
 		return
 	}
 	if n.leaseless++; n.leaseless == leaselessTimeouts {
-		w.addFinding(checker.Liveness, "lease-missing", n.id, fmt.Sprintf(
-			"n%d leads term %d and has had no lease for %v, although it reaches a working majority", n.id, st.Term, n.timeouts(leaselessTimeouts)))
+		w.AddFinding(checker.Liveness, "lease-missing", n.ID, fmt.Sprintf(
+			"n%d leads term %d and has had no lease for %v, although it reaches a working majority", n.ID, st.Term, n.Timeouts(leaselessTimeouts)))
 	}
 }
 
 // leasesOutlastHeartbeats reports whether a lease lasts until the next round of heartbeats is answered.
 // If clocks may be very wrong, a lease is much shorter than an election timeout.
 func (w *Watcher) leasesOutlastHeartbeats() bool {
-	c := &w.config.Raft
+	c := &w.Config.Raft
 	wrong := c.ElectionTimeout / 1_000_000 * time.Duration(2*c.MaxClockDriftPPM)
 	return c.ElectionTimeout-wrong > 2*c.HeartbeatInterval
 }

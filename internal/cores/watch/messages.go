@@ -11,7 +11,7 @@ import (
 // and replies that it sends.
 
 func (n *Server) messageArrived(m *raft.Message) {
-	if n.watcher.config.NoReactions {
+	if n.watcher.Config.NoReactions {
 		return
 	}
 	switch m.Type {
@@ -22,11 +22,11 @@ func (n *Server) messageArrived(m *raft.Message) {
 		n.leaderHeard(m)
 	case raft.MsgSnap:
 		n.leaderHeard(m)
-		n.pieces++
+		n.Pieces++
 	case raft.MsgTimeoutNow:
 		// Its leader asks for an election. If the server disregards that, it still waits for its timeout.
 		n.timeoutBegins()
-		n.heard.at = n.host.LocalTime() - int64(n.watcher.config.Raft.ElectionTimeout)
+		n.Heard.At = n.Host.LocalTime() - int64(n.watcher.Config.Raft.ElectionTimeout)
 	case raft.MsgVote, raft.MsgPreVote:
 		n.voteRequested(m)
 	case raft.MsgAppResp, raft.MsgHeartbeatResp, raft.MsgSnapResp:
@@ -36,40 +36,40 @@ func (n *Server) messageArrived(m *raft.Message) {
 
 func (n *Server) messageSent(m *raft.Message) {
 	w := n.watcher
-	if !w.config.NoReactions {
+	if !w.Config.NoReactions {
 		n.judgeReaction(m)
 	}
-	if !w.config.NoPromises {
+	if !w.Config.NoPromises {
 		n.judgePromises(m)
 	}
-	if w.config.NoRequests {
+	if w.Config.NoRequests {
 		return
 	}
 	switch {
 	case m.Type == raft.MsgReadIndexResp:
 		n.readSettled(m.To, m.Context)
 	case m.Type == raft.MsgApp, m.Type == raft.MsgHeartbeat, m.Type == raft.MsgSnap:
-		n.announcedAt = n.host.LocalTime()
+		n.announcedAt = n.Host.LocalTime()
 		if m.Type == raft.MsgHeartbeat {
 			n.judgeHeartbeat(m)
 		}
-		if len(m.Entries) > 0 && !w.config.NoSituations {
-			n.countAppend(m)
+		if len(m.Entries) > 0 && !w.Config.NoSituations {
+			w.situations.CountAppend(&n.Node, m)
 		}
-	case w.config.NoSituations:
+	case w.Config.NoSituations:
 	case m.Reject && (m.Type == raft.MsgVoteResp || m.Type == raft.MsgPreVoteResp):
-		w.voteRefused(n, m)
-	case (m.Type == raft.MsgVote || m.Type == raft.MsgPreVote) && !w.run.Voters().Has(n.proc):
-		w.countSituation(n, counters.SituationRemovedStands)
+		w.situations.VoteRefused(&n.Node, m)
+	case (m.Type == raft.MsgVote || m.Type == raft.MsgPreVote) && !w.Run.Voters().Has(n.Proc):
+		w.CountSituation(&n.Node, counters.SituationRemovedStands)
 	}
-	w.counts.Messages[m.Type]++
+	w.Tally.Messages[m.Type]++
 	if m.Type != raft.MsgSnap && m.Type != raft.MsgSnapResp {
 		n.sent.messages++
 	} else if m.Type == raft.MsgSnap {
-		n.beliefs.seen.chunks++
+		n.beliefs.ChunkSent()
 	}
-	if w.story != nil {
-		w.story.MessageSent(&n.told, m)
+	if w.Story != nil {
+		w.Story.MessageSent(&n.Told, m)
 	}
 }
 
@@ -99,28 +99,28 @@ func (n *Server) judgeReaction(m *raft.Message) {
 
 // judgePromises reports what a message promises. The disk of its sender must hold that.
 func (n *Server) judgePromises(m *raft.Message) {
-	j := &n.watcher.judges
+	j := &n.watcher.Checker
 	switch {
 	case m.Type == raft.MsgApp, m.Type == raft.MsgHeartbeat, m.Type == raft.MsgSnap:
 		// A leader has voted for itself. A request for votes does not prove this: only a vote that
 		// the candidate counts does.
-		j.Promised(n.id, m.Term, n.id)
+		j.Promised(n.ID, m.Term, n.ID)
 	case m.Type == raft.MsgVoteResp && !m.Reject:
-		j.Promised(n.id, m.Term, m.To)
+		j.Promised(n.ID, m.Term, m.To)
 	case m.Type == raft.MsgAppResp && !m.Reject:
-		j.Promised(n.id, m.Term, 0)
-		j.AckedIn(n.id, m.Term, m.Index)
+		j.Promised(n.ID, m.Term, 0)
+		j.AckedIn(n.ID, m.Term, m.Index)
 	}
 }
 
 func (n *Server) requestForwarded(to uint64, r *client.Request) {
 	w := n.watcher
-	w.counts.Forwards++
+	w.Tally.Forwards++
 	if again := n.countReforwarded(); !again {
-		w.countSituation(n, counters.SituationForwarded)
+		w.CountSituation(&n.Node, counters.SituationForwarded)
 	}
-	w.story.RequestForwarded(&n.told, to, r)
-	if !w.config.NoDuties {
+	w.Story.RequestForwarded(&n.Told, to, r)
+	if !w.Config.NoDuties {
 		n.judgeForward(to, r)
 		n.judgeForwardedAgain(r)
 	}
@@ -128,9 +128,9 @@ func (n *Server) requestForwarded(to uint64, r *client.Request) {
 
 func (n *Server) replySent(r *client.Reply) {
 	w := n.watcher
-	w.story.ReplySent(&n.told, r)
+	w.Story.ReplySent(&n.Told, r)
 	n.upkeep.replyCounted(r)
-	if !w.config.NoDuties {
+	if !w.Config.NoDuties {
 		n.judgeReplyRoute(r)
 		n.judgeUnkept(r)
 	}
@@ -139,62 +139,61 @@ func (n *Server) replySent(r *client.Reply) {
 	case client.ReplyOK:
 		switch {
 		case found:
-			w.counts.Reads++
-			n.followerRead.answered = w.run.Now()
-			n.finalRead.answered = n.finalRead.answered || n.finalRead.asked > 0
+			w.Tally.Reads++
+			n.progress.ReadAnswered()
 			if read.lease && w.leasesVoid {
 				read.floor = 0
 			}
-			w.judges.ReadAnswered(n.id, r.Index, read.floor)
+			w.Checker.ReadAnswered(n.ID, r.Index, read.floor)
 		case r.Session != 0:
 		default:
-			switch w.session.Asked(r.Client, workload.Operation(r.Seq)) {
+			switch w.Config.Session.Asked(r.Client, workload.Operation(r.Seq)) {
 			case client.ReadLog:
-				w.judges.AcknowledgedOperation(n.id, r.Client, workload.Operation(r.Seq))
-				w.commandAnswered(n)
+				w.Checker.AcknowledgedOperation(n.ID, r.Client, workload.Operation(r.Seq))
+				w.situations.CommandAnswered(&n.Node)
 			case client.ReadStale:
-				w.addAnswer(&w.counts.Stale, r.Index)
+				w.situations.AddAnswer(&w.Tally.Stale, r.Index)
 			case client.ReadSequential:
-				w.addAnswer(&w.counts.Sequential, r.Index)
+				w.situations.AddAnswer(&w.Tally.Sequential, r.Index)
 			}
 		}
 	case client.ReplyRedirect:
-		w.counts.Redirects++
+		w.Tally.Redirects++
 		if n.requestHops > 0 {
-			w.counts.Routing.ForwardRedirects++
+			w.Tally.Routing.ForwardRedirects++
 		} else {
-			w.counts.Routing.FollowerRedirects++
+			w.Tally.Routing.FollowerRedirects++
 		}
 	case client.ReplyExpired:
-		w.counts.Expired++
+		w.Tally.Expired++
 	case client.ReplyDropped:
-		w.counts.Dropped++
+		w.Tally.Dropped++
 	}
 }
 
 // countReforwarded counts a request that waited for a leader and is forwarded now. It reports
 // whether it was one.
 func (n *Server) countReforwarded() bool {
-	if n.watcher.config.Server.Reforward == 0 {
+	if n.watcher.Config.Server.Reforward == 0 {
 		return false
 	}
-	now := n.host.Counters().Reforwarded
+	now := n.Host.Counters().Reforwarded
 	again := now > n.counted.Reforwarded
 	if n.counted.Reforwarded = now; again {
-		n.watcher.counts.Routing.Reforwarded++
-		n.watcher.countSituation(n, counters.SituationReforwarded)
+		n.watcher.Tally.Routing.Reforwarded++
+		n.watcher.CountSituation(&n.Node, counters.SituationReforwarded)
 	}
 	return again
 }
 
 // countHeld counts a request that waits because the server knows no leader.
 func (n *Server) countHeld() {
-	if n.watcher.config.Server.Reforward == 0 || !n.host.Up() {
+	if n.watcher.Config.Server.Reforward == 0 || !n.Host.Up() {
 		return
 	}
-	if now := n.host.Counters().Held; now > n.counted.Held {
+	if now := n.Host.Counters().Held; now > n.counted.Held {
 		n.counted.Held = now
-		n.watcher.counts.Routing.Held++
-		n.watcher.countSituation(n, counters.SituationHeldForLeader)
+		n.watcher.Tally.Routing.Held++
+		n.watcher.CountSituation(&n.Node, counters.SituationHeldForLeader)
 	}
 }

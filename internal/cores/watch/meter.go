@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/internal/run/contract"
 	"raftsim/raft/client"
 	"raftsim/scenarios/workload"
@@ -53,7 +54,7 @@ func (s *meteredSession) finish(which operation, unknown bool) {
 }
 
 // MeterClients gives a meter the counters of all clients at the end of a run.
-func MeterClients[C Client](m contract.Meter, clients []C) {
+func MeterClients[C facts.Client](m contract.Meter, clients []C) {
 	if m == nil {
 		return
 	}

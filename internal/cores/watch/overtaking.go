@@ -33,11 +33,10 @@ type early struct {
 func (n *Server) appendArrived(m *raft.Message) {
 	o := &n.overtaking
 	o.arrived, o.quiet = early{}, false
-	if !n.watcher.config.OwnCore || !n.host.Running() || !m.Quiet && m.Index <= n.status.LastIndex {
+	if !n.watcher.Config.OwnCore || !n.Host.Running() || !m.Quiet && m.Index <= n.Status.LastIndex {
 		return // the usual case: the log has the entry before the append
 	}
-	st := &n.scratch
-	n.host.ReadStatus(st)
+	st := n.FreshStatus()
 	first := false // no other append waits for a missing one
 	if len(m.Entries) > 0 && m.Index > st.LastIndex && m.Term >= st.Term {
 		first = o.highestTerm != m.Term || o.highest == 0
@@ -46,14 +45,14 @@ func (n *Server) appendArrived(m *raft.Message) {
 		}
 		o.highest = max(o.highest, m.Index)
 	}
-	if st.Term != m.Term || st.Lead != m.From || n.joinedAfter > 0 && m.Epoch <= n.joinedAfter {
+	if st.Term != m.Term || st.Lead != m.From || n.JoinedAfter > 0 && m.Epoch <= n.JoinedAfter {
 		return
 	}
 	// While writes are under way, the core may keep back answers to earlier messages.
-	o.quiet = m.Quiet && len(n.writes) == 0
+	o.quiet = m.Quiet && len(n.Writes) == 0
 	if first && o.term == m.Term && o.epoch == m.Epoch {
 		last := &m.Entries[len(m.Entries)-1]
-		o.arrived = early{m.Term, m.Epoch, m.Round, m.Index, last.Index, n.host.LocalTime() + int64(n.watcher.config.Raft.HeartbeatInterval)/8}
+		o.arrived = early{m.Term, m.Epoch, m.Round, m.Index, last.Index, n.Host.LocalTime() + int64(n.watcher.Config.Raft.HeartbeatInterval)/8}
 	}
 }
 
@@ -65,18 +64,17 @@ func (n *Server) appendHandled(m *raft.Message) {
 		o.early = o.arrived
 	}
 	o.arrived, o.quiet = early{}, false
-	if !n.watcher.config.OwnCore || len(m.Entries) == 0 || !n.host.Running() ||
+	if !n.watcher.Config.OwnCore || len(m.Entries) == 0 || !n.Host.Running() ||
 		o.highest == 0 && kept.term == 0 && o.term == m.Term && o.epoch == m.Epoch {
 		return
 	}
-	st := &n.scratch
-	n.host.ReadStatus(st)
+	st := n.FreshStatus()
 	if st.Term != m.Term || st.Lead != m.From {
 		return
 	}
 	if o.term != m.Term || o.epoch != m.Epoch {
 		last := &m.Entries[len(m.Entries)-1]
-		if e, held, _ := n.host.Entry(last.Index); held && e.Term == last.Term {
+		if e, held, _ := n.Host.Entry(last.Index); held && e.Term == last.Term {
 			o.term, o.epoch = m.Term, m.Epoch
 		}
 	}
@@ -89,14 +87,14 @@ func (n *Server) appendHandled(m *raft.Message) {
 	// A snapshot may have brought the missing entries. Then the follower looks at the early append when
 	// it accepts the next one.
 	last := &m.Entries[len(m.Entries)-1]
-	if e, held, _ := n.host.Entry(last.Index); !held || e.Term != last.Term {
+	if e, held, _ := n.Host.Entry(last.Index); !held || e.Term != last.Term {
 		return
 	}
 	o.early = early{}
-	if st.LastIndex < kept.last && kept.epoch == m.Epoch && n.host.LocalTime() < kept.until {
-		n.watcher.addFinding(checker.Liveness, "early-append-lost", n.id, fmt.Sprintf(
+	if st.LastIndex < kept.last && kept.epoch == m.Epoch && n.Host.LocalTime() < kept.until {
+		n.watcher.AddFinding(checker.Liveness, "early-append-lost", n.ID, fmt.Sprintf(
 			"n%d got the entries from %d to %d of term %d before the append in front of them. That append has arrived, but the log of n%d ends at %d",
-			n.id, kept.before+1, kept.last, m.Term, n.id, st.LastIndex))
+			n.ID, kept.before+1, kept.last, m.Term, n.ID, st.LastIndex))
 	}
 }
 
@@ -104,7 +102,7 @@ func (n *Server) appendHandled(m *raft.Message) {
 // append that it must keep, and does not answer a quiet one.
 func (n *Server) judgeRefusals(answers []raft.Message) {
 	o := &n.overtaking
-	if o.arrived.term == 0 && !o.quiet || len(n.writes) > 0 {
+	if o.arrived.term == 0 && !o.quiet || len(n.Writes) > 0 {
 		return
 	}
 	for i := range answers {
@@ -114,11 +112,11 @@ func (n *Server) judgeRefusals(answers []raft.Message) {
 		}
 		switch {
 		case o.quiet && m.Round == 0:
-			n.watcher.addFinding(checker.Bound, "needless-refusal", n.id, fmt.Sprintf(
-				"n%d refuses an append of n%d in term %d that only announces a commitment, and that needs no answer", n.id, m.To, m.Term))
+			n.watcher.AddFinding(checker.Bound, "needless-refusal", n.ID, fmt.Sprintf(
+				"n%d refuses an append of n%d in term %d that only announces a commitment, and that needs no answer", n.ID, m.To, m.Term))
 		case o.arrived.term == m.Term && o.arrived.before == m.Index && o.arrived.round == m.Round:
-			n.watcher.addFinding(checker.Bound, "needless-refusal", n.id, fmt.Sprintf(
-				"n%d refuses the entries from %d on of term %d at once, although the append in front of them may still arrive", n.id, m.Index+1, m.Term))
+			n.watcher.AddFinding(checker.Bound, "needless-refusal", n.ID, fmt.Sprintf(
+				"n%d refuses the entries from %d on of term %d at once, although the append in front of them may still arrive", n.ID, m.Index+1, m.Term))
 		}
 	}
 }

@@ -4,12 +4,13 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/cores/watch/facts/factstest"
 	"raftsim/raft"
 )
 
 // logHost is a follower of n1 in term 2 whose log ends at last.
 type logHost struct {
-	runningHost
+	factstest.RunningHost
 	last uint64
 	now  int64
 }
@@ -35,14 +36,14 @@ func TestEarlyAppends(t *testing.T) {
 		"the follower forgets the early one":     {0, []arrival{{1, 2}}, 1},
 		"a snapshot replaces the missing append": {2, []arrival{{3, 2}, {2, 3}}, 0},
 	} {
-		w, _, _ := newWaitingRun()
-		w.config.OwnCore, w.config.Raft.HeartbeatInterval = true, time.Second
+		w, _ := newCalmRun()
+		w.Config.OwnCore, w.Config.Raft.HeartbeatInterval = true, time.Second
 		h := &logHost{}
 		n := w.servers[1]
-		n.host = h
+		n.Host = h
 		handle := func(a arrival) {
 			m := &raft.Message{Type: raft.MsgApp, From: 1, To: 2, Term: 2, Index: a.before, Entries: []raft.Entry{{Index: a.before + 1, Term: 2}}}
-			n.status.LastIndex = h.last
+			n.Status.LastIndex = h.last
 			n.appendArrived(m)
 			h.last = a.end
 			n.appendHandled(m)
@@ -53,7 +54,7 @@ func TestEarlyAppends(t *testing.T) {
 		for _, a := range tc.later {
 			handle(a)
 		}
-		if found := w.findings.All(); len(found) != tc.want {
+		if found := w.Config.Findings.All(); len(found) != tc.want {
 			t.Errorf("%s: %d reports, want %d: %v", name, len(found), tc.want, found)
 		}
 	}

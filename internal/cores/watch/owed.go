@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/run/kind"
@@ -25,7 +24,7 @@ import (
 //     no change of the membership because of an earlier one.
 //
 // For the first two, time counts only while the leader works and reaches a majority that works.
-// workingquorum.go says when servers and links work. In addition, no write may take longer than half
+// progress/workingquorum.go says when servers and links work. In addition, no write may take longer than half
 // an election timeout. The two rules do not apply after a clock has exceeded its bound, or if
 // applying entries takes time.
 
@@ -61,11 +60,11 @@ type owedRead struct {
 
 // owes returns what the server owes as the leader of its term, nil if it does not lead.
 func (n *Server) owes() *owed {
-	if n.status.Role != raft.StateLeader {
+	if n.Status.Role != raft.StateLeader {
 		return nil
 	}
-	if o := &n.owed; o.term != n.status.Term {
-		*o = owed{term: n.status.Term, reads: o.reads[:0], committed: sim.Never, due: sim.Never}
+	if o := &n.owed; o.term != n.Status.Term {
+		*o = owed{term: n.Status.Term, reads: o.reads[:0], committed: sim.Never, due: sim.Never}
 	}
 	return &n.owed
 }
@@ -74,9 +73,9 @@ func (n *Server) owes() *owed {
 func (n *Server) readTaken(from, context uint64) {
 	n.sent.reads++
 	if o := n.owes(); o != nil && len(o.reads) < maxOwedReads {
-		now := n.watcher.run.Now()
+		now := n.watcher.Run.Now()
 		o.reads = append(o.reads, owedRead{from, context, now})
-		o.due = min(o.due, now.Add(n.timeouts(owedReadTimeouts)))
+		o.due = min(o.due, now.Add(n.Timeouts(owedReadTimeouts)))
 	}
 }
 
@@ -84,7 +83,7 @@ func (n *Server) readTaken(from, context uint64) {
 // message without a term. Their followers pass it on, so that it can return to the server that
 // asked, which leads by then. Its core answers such a read under a name that is not known here.
 func (n *Server) readForwarded(m *raft.Message) {
-	if m.From != n.id && (m.Term == n.status.Term || m.Term == 0) {
+	if m.From != n.ID && (m.Term == n.Status.Term || m.Term == 0) {
 		n.readTaken(m.From, m.Context)
 	}
 }
@@ -99,13 +98,13 @@ func (n *Server) readSettled(from, context uint64) {
 // proposalAnswered is called when the core has accepted a proposal as the entry at index, or has
 // refused it.
 func (n *Server) proposalAnswered(index uint64, err error) {
-	o, now := n.owes(), n.watcher.run.Now()
+	o, now := n.owes(), n.watcher.Run.Now()
 	switch {
 	case o == nil:
 	case err == nil:
-		if o.accepted <= n.status.Commit {
+		if o.accepted <= n.Status.Commit {
 			o.moved = now
-			o.due = min(o.due, now.Add(n.timeouts(owedCommitTimeouts)))
+			o.due = min(o.due, now.Add(n.Timeouts(owedCommitTimeouts)))
 		}
 		o.accepted = index
 	case errors.Is(err, raft.ErrProposalDropped):
@@ -119,7 +118,7 @@ func (n *Server) judgeRefusal() {
 		return
 	}
 	what := "refuses a proposal"
-	if n.handedOver == n.status.Term {
+	if n.HandedOver == n.Status.Term {
 		what += " after it has asked another server to take over"
 	}
 	n.refusedWithoutNeed("a proposal", what)
@@ -128,32 +127,31 @@ func (n *Server) judgeRefusal() {
 // isIdleLeader reports whether the server leads, votes, transfers nothing, and has applied its whole
 // log.
 func (n *Server) isIdleLeader() bool {
-	st := &n.scratch
-	n.host.ReadStatus(st)
+	st := n.FreshStatus()
 	if st.Role != raft.StateLeader || st.Transferee != raft.None || st.Applied < st.LastIndex {
 		return false
 	}
-	conf := n.host.Configuration()
-	return conf.IsVoter(n.id)
+	conf := n.Host.Configuration()
+	return conf.IsVoter(n.ID)
 }
 
 func (n *Server) refusedWithoutNeed(mark, what string) {
-	st := &n.scratch
-	n.watcher.addMarked(checker.Evidence{}, checker.Liveness, "refused-without-need", mark, n.id, fmt.Sprintf(
-		"n%d leads term %d and %s, but it has applied its whole log, up to entry %d", n.id, st.Term, what, st.Applied))
+	st := n.FreshStatus()
+	n.watcher.AddMarked(checker.Evidence{}, checker.Liveness, "refused-without-need", mark, n.ID, fmt.Sprintf(
+		"n%d leads term %d and %s, but it has applied its whole log, up to entry %d", n.ID, st.Term, what, st.Applied))
 }
 
 // judgeRefusedChange checks a server that has refused to change the membership. An idle leader has
 // no change under way, and has committed an entry of its term. It must have been idle before the
 // question too, because some cores look at their state before the host applies the last entries.
 func (n *Server) judgeRefusedChange(err error) {
-	if n.watcher.config.OwnCore {
+	if n.watcher.Config.OwnCore {
 		n.judgeRefusalOfOperator(err)
 	}
 	if !n.idleBefore || !n.isIdleLeader() {
 		return
 	}
-	if conf := n.host.Configuration(); len(conf.Outgoing) > 0 {
+	if conf := n.Host.Configuration(); len(conf.Outgoing) > 0 {
 		return // it must leave the joint configuration first
 	}
 	for _, reason := range [...]error{raft.ErrNotLeader, raft.ErrTransferring, raft.ErrNoCommitInTerm, raft.ErrConfChangePending} {
@@ -173,11 +171,10 @@ func (n *Server) judgeRefusalOfOperator(err error) {
 	if !errors.Is(err, raft.ErrConfChangePending) && (!errors.As(err, &impossible) || impossible.Rule == raft.RuleNoVoter) {
 		return
 	}
-	st := &n.scratch
-	n.host.ReadStatus(st)
+	st := n.FreshStatus()
 	if st.Role == raft.StateLeader && st.ConfIndex <= st.Commit {
-		n.watcher.addMarked(checker.Evidence{}, checker.Liveness, "refused-without-need", "a change that the configuration allows", n.id, fmt.Sprintf(
-			"n%d leads term %d and refuses a change of the membership (%v), but its configuration, of entry %d, is committed and allows the change", n.id, st.Term, err, st.ConfIndex))
+		n.watcher.AddMarked(checker.Evidence{}, checker.Liveness, "refused-without-need", "a change that the configuration allows", n.ID, fmt.Sprintf(
+			"n%d leads term %d and refuses a change of the membership (%v), but its configuration, of entry %d, is committed and allows the change", n.ID, st.Term, err, st.ConfIndex))
 	}
 }
 
@@ -187,14 +184,13 @@ type askedChange struct{ term, configuration uint64 }
 // judgeAcceptedChange checks a leader that has accepted a change of the membership. A core whose
 // configurations take effect when they are in the log then has a new one.
 func (n *Server) judgeAcceptedChange() {
-	if n.watcher.config.Abilities.AppliedConfigurations || !n.host.Running() || n.host.Dying() {
+	if n.watcher.Config.Abilities.AppliedConfigurations || !n.Host.Running() || n.Host.Dying() {
 		return
 	}
-	st := &n.scratch
-	n.host.ReadStatus(st)
+	st := n.FreshStatus()
 	if st.Role == raft.StateLeader && st.Term == n.asked.term && st.ConfIndex <= n.asked.configuration {
-		n.watcher.addFinding(checker.Liveness, "change-not-begun", n.id, fmt.Sprintf(
-			"n%d leads term %d and has accepted a change of the membership, but its log does not have the change", n.id, st.Term))
+		n.watcher.AddFinding(checker.Liveness, "change-not-begun", n.ID, fmt.Sprintf(
+			"n%d leads term %d and has accepted a change of the membership, but its log does not have the change", n.ID, st.Term))
 	}
 }
 
@@ -203,10 +199,10 @@ func (n *Server) commitRose(st *raft.Status) {
 	if st.Role != raft.StateLeader {
 		return
 	}
-	o, now := n.owes(), n.watcher.run.Now()
+	o, now := n.owes(), n.watcher.Run.Now()
 	o.moved = now
 	if o.committed == sim.Never {
-		if line, _ := n.watcher.judges.LedgerAt(st.Commit); line.EntryTerm == st.Term {
+		if line, _ := n.watcher.Checker.LedgerAt(st.Commit); line.EntryTerm == st.Term {
 			o.committed = now
 		}
 	}
@@ -215,7 +211,7 @@ func (n *Server) commitRose(st *raft.Status) {
 // followerMoved is called when a leader hears that a follower has accepted more.
 func (n *Server) followerMoved() {
 	if o := n.owes(); o != nil {
-		o.moved = n.watcher.run.Now()
+		o.moved = n.watcher.Run.Now()
 	}
 }
 
@@ -223,7 +219,7 @@ func (n *Server) followerMoved() {
 // overdue.
 func (n *Server) judgeOwed() {
 	w := n.watcher
-	now := w.run.Now()
+	now := w.Run.Now()
 	if now <= n.owed.due {
 		return
 	}
@@ -233,27 +229,27 @@ func (n *Server) judgeOwed() {
 		return
 	}
 	o.due = sim.Never
-	if w.clocksBroken || w.config.Costs {
+	if w.HasBrokenClocks || w.Config.Costs {
 		return
 	}
-	quorum := n.reachesQuorumSince()
+	quorum := n.ReachesQuorumSince()
 	if len(o.reads) > 0 {
 		r := &o.reads[0]
 		since := max(r.taken, o.committed, quorum)
 		if n.isOverdue(since, owedReadTimeouts) {
-			w.addFinding(checker.Liveness, "read-without-answer", n.id, fmt.Sprintf(
+			w.AddFinding(checker.Liveness, "read-without-answer", n.ID, fmt.Sprintf(
 				"n%d leads term %d. It took a read of n%d at %v and has neither answered nor refused it, although it has reached a working majority since %v%s",
-				n.id, o.term, r.from, r.taken, since, n.singleVoter(r.taken)))
+				n.ID, o.term, r.from, r.taken, since, n.singleVoter(r.taken)))
 			o.reads = o.reads[:0]
 		}
 	}
-	if o.accepted > n.status.Commit {
+	if o.accepted > n.Status.Commit {
 		since := max(o.moved, quorum)
 		if n.isOverdue(since, owedCommitTimeouts) {
-			w.addAgainst(checker.Evidence{Kind: kind.Appended, Node: n.id, Index: n.status.Commit + 1},
-				checker.Liveness, "proposal-without-commit", n.id, fmt.Sprintf(
+			w.AddAgainst(checker.Evidence{Kind: kind.Appended, Node: n.ID, Index: n.Status.Commit + 1},
+				checker.Liveness, "proposal-without-commit", n.ID, fmt.Sprintf(
 					"n%d leads term %d. It accepted proposals up to entry %d and has committed nothing after entry %d, although it has reached a working majority since %v. In this time, no follower accepted more",
-					n.id, o.term, o.accepted, n.status.Commit, since))
+					n.ID, o.term, o.accepted, n.Status.Commit, since))
 			o.accepted = 0
 		}
 	}
@@ -261,11 +257,11 @@ func (n *Server) judgeOwed() {
 
 // configurationChanged is called when another configuration is in force at the server.
 func (n *Server) configurationChanged(voters int) {
-	now := n.watcher.run.Now()
-	n.configuredAt = now
+	now := n.watcher.Run.Now()
+	n.ConfiguredAt = now
 	if n.aloneUntil == sim.Never {
 		n.aloneUntil = now
-		n.announcedAt = n.host.LocalTime() // it had no follower before
+		n.announcedAt = n.Host.LocalTime() // it had no follower before
 	}
 	if voters == 1 {
 		n.aloneUntil = sim.Never
@@ -283,7 +279,7 @@ func (n *Server) singleVoter(since sim.Time) string {
 // isOverdue reports whether so many election timeouts have passed since a time. If they have not,
 // it notes when they will have.
 func (n *Server) isOverdue(since sim.Time, timeouts int) bool {
-	now, patience := n.watcher.run.Now(), n.timeouts(timeouts)
+	now, patience := n.watcher.Run.Now(), n.Timeouts(timeouts)
 	if since == sim.Never { // what is missing cannot begin before now
 		since = now
 	}
@@ -292,71 +288,4 @@ func (n *Server) isOverdue(since sim.Time, timeouts int) bool {
 	}
 	n.owed.due = min(n.owed.due, since.Add(patience))
 	return false
-}
-
-func (n *Server) timeouts(number int) time.Duration {
-	return time.Duration(number) * n.watcher.config.Raft.ElectionTimeout
-}
-
-// reachesQuorumSince returns the time since which a leader has worked, and has reached a majority
-// that works. In a joint configuration, that is a majority of both halves. It returns sim.Never if
-// it does not, and if it is not a voter.
-func (n *Server) reachesQuorumSince() sim.Time {
-	conf := n.host.Configuration()
-	if !conf.IsVoter(n.id) {
-		return sim.Never
-	}
-	since := max(n.configuredAt, n.reachesSince(n))
-	for _, voters := range [...][]uint64{conf.Voters, conf.Outgoing} {
-		if len(voters) == 0 {
-			continue
-		}
-		times := n.watcher.times[:0]
-		for _, id := range voters {
-			times = append(times, n.countsOnSince(n.watcher.servers[id-1]))
-		}
-		slices.Sort(times)
-		since = max(since, times[len(times)/2])
-		n.watcher.times = times
-	}
-	return since
-}
-
-// countsOnSince is reachesSince for a voter whose responses a leader needs. A voter in a later term drops its
-// requests, and only a Strict core promises to tell the leader so.
-func (n *Server) countsOnSince(voter *Server) sim.Time {
-	if voter.status.Term > n.status.Term && !n.watcher.config.Abilities.Strict {
-		return sim.Never
-	}
-	return n.reachesSince(voter)
-}
-
-// reachesSince returns the time since which another server, or n itself, has worked and n has
-// reached it. It returns sim.Never if it does not, or if the disk of that server was damaged.
-func (n *Server) reachesSince(o *Server) sim.Time {
-	if o.health.damaged {
-		return sim.Never
-	}
-	return n.reachesDamagedSince(o)
-}
-
-// reachesDamagedSince is reachesSince for a server whose disk may have been damaged.
-func (n *Server) reachesDamagedSince(o *Server) sim.Time {
-	now := n.watcher.run.Now()
-	if o != n && o.joinedAfter > 0 && n.status.ConfIndex <= o.joinedAfter {
-		return sim.Never // n knows only the former member with this id, which is gone
-	}
-	if !o.runsSince(now) || len(o.writes) > 0 && o.isSlow(o.writes[0].at) {
-		return sim.Never
-	}
-	since := max(o.health.since, o.slowWrite)
-	if o != n {
-		since = max(since, n.watcher.run.ReliableSince(n.proc, o.proc), n.watcher.run.ReliableSince(o.proc, n.proc))
-	}
-	return since
-}
-
-// isSlow reports whether a write that began at a time takes longer than half an election timeout.
-func (n *Server) isSlow(began sim.Time) bool {
-	return n.watcher.run.Now().Sub(began) > n.watcher.config.Raft.ElectionTimeout/2
 }

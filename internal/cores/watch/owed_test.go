@@ -6,39 +6,22 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/watch/facts"
+	"raftsim/internal/cores/watch/facts/factstest"
 	"raftsim/raft"
 	"raftsim/sim"
 )
 
-// leadingHost is a server of three voters. Its status is that of a leader with these indexes.
-type leadingHost struct {
-	runningHost
-	conf          raft.ConfState
-	applied, last uint64
-}
-
-func (h *leadingHost) Configuration() raft.ConfState { return h.conf }
-func (h *leadingHost) ReadStatus(st *raft.Status) {
-	*st = raft.Status{Role: raft.StateLeader, Term: 1, Commit: h.applied, Applied: h.applied, LastIndex: h.last}
-}
-
 // newLeadingRun returns a run in which server 1 leads term 1 and has committed an entry of it.
-func newLeadingRun() (*Watcher, *calmRun, *Server) {
-	w, run, _ := newWaitingRun()
+func newLeadingRun() (*Watcher, *factstest.CalmRun, *Server) {
+	w, run := newCalmRun()
 	for _, n := range w.servers {
-		n.host, n.owed.due = &leadingHost{conf: raft.ConfState{Voters: []uint64{1, 2, 3}}}, sim.Never
+		n.Host, n.owed.due = &factstest.LeadingHost{Conf: raft.ConfState{Voters: []uint64{1, 2, 3}}}, sim.Never
 	}
 	n := w.servers[0]
-	n.status = raft.Status{Role: raft.StateLeader, Term: 1, Commit: 5}
+	n.Status = raft.Status{Role: raft.StateLeader, Term: 1, Commit: 5}
 	n.owes().committed = 0
 	return w, run, n
-}
-
-func signatures(w *Watcher) (found []string) {
-	for _, v := range w.findings.All() {
-		found = append(found, v.Signature())
-	}
-	return found
 }
 
 // A leader owes the answer to a read for owedReadTimeouts election timeouts, and a commitment for
@@ -67,52 +50,52 @@ func TestOwedAnswers(t *testing.T) {
 		}, nil},
 		{"a read in the term before", func(_ *Watcher, n *Server) {
 			n.readTaken(2, 7)
-			n.status.Term++
+			n.Status.Term++
 		}, nil},
 		{"a read without a majority", func(w *Watcher, n *Server) {
 			n.readTaken(2, 7)
-			w.servers[1].health.damaged, w.servers[2].health.damaged = true, true
+			w.servers[1].Health.Damaged, w.servers[2].Health.Damaged = true, true
 		}, nil},
 		{"a read with a majority", func(w *Watcher, n *Server) {
 			n.readTaken(2, 7)
-			w.servers[1].health.damaged = true
+			w.servers[1].Health.Damaged = true
 		}, []string{read}},
 		{"a read with a slow disk", func(w *Watcher, n *Server) {
 			n.readTaken(2, 7)
-			n.writes = append(n.writes, write{})
+			n.Writes = append(n.Writes, facts.Write{})
 		}, nil},
 		{"a read after a wrong clock", func(w *Watcher, n *Server) {
 			n.readTaken(2, 7)
-			w.clocksBroken = true
+			w.HasBrokenClocks = true
 		}, nil},
 		{"a proposal", func(_ *Watcher, n *Server) { n.proposalAnswered(6, nil) }, []string{proposal}},
 		{"a proposal while one follower is in a later term", func(w *Watcher, n *Server) {
 			n.proposalAnswered(6, nil)
-			w.config.Abilities.Strict, w.servers[1].status.Term = false, 2
+			w.Config.Abilities.Strict, w.servers[1].Status.Term = false, 2
 		}, []string{proposal}},
 		{"a proposal while both are", func(w *Watcher, n *Server) {
 			n.proposalAnswered(6, nil)
-			w.config.Abilities.Strict, w.servers[1].status.Term, w.servers[2].status.Term = false, 2, 2
+			w.Config.Abilities.Strict, w.servers[1].Status.Term, w.servers[2].Status.Term = false, 2, 2
 		}, nil},
 		{"a proposal while both are, and must respond", func(w *Watcher, n *Server) {
 			n.proposalAnswered(6, nil)
-			w.config.Abilities.Strict, w.servers[1].status.Term, w.servers[2].status.Term = true, 2, 2
+			w.Config.Abilities.Strict, w.servers[1].Status.Term, w.servers[2].Status.Term = true, 2, 2
 		}, []string{proposal}},
 		{"a committed proposal", func(_ *Watcher, n *Server) {
 			n.proposalAnswered(6, nil)
-			n.status.Commit = 6
+			n.Status.Commit = 6
 		}, nil},
 	} {
 		w, run, n := newLeadingRun()
 		tc.do(w, n)
 		for range 2 * owedCommitTimeouts {
-			run.now = run.now.Add(time.Second + 1)
+			run.Time = run.Time.Add(time.Second + 1)
 			n.judgeOwed()
-			if at := run.now; slices.Contains(signatures(w), read) && at <= sim.Time(owedReadTimeouts*time.Second) {
+			if at := run.Time; slices.Contains(factstest.Signatures(&w.Cluster), read) && at <= sim.Time(owedReadTimeouts*time.Second) {
 				t.Errorf("%s: reported at %v", tc.name, at)
 			}
 		}
-		if got := signatures(w); !slices.Equal(got, tc.want) {
+		if got := factstest.Signatures(&w.Cluster); !slices.Equal(got, tc.want) {
 			t.Errorf("%s: found %v, want %v", tc.name, got, tc.want)
 		}
 	}
@@ -123,11 +106,11 @@ func TestCatchingUpIsProgress(t *testing.T) {
 	w, run, n := newLeadingRun()
 	n.proposalAnswered(6, nil)
 	for range 5 * owedCommitTimeouts {
-		run.now = run.now.Add(time.Second)
+		run.Time = run.Time.Add(time.Second)
 		n.followerMoved()
 		n.judgeOwed()
 	}
-	if got := signatures(w); len(got) > 0 {
+	if got := factstest.Signatures(&w.Cluster); len(got) > 0 {
 		t.Errorf("found %v", got)
 	}
 }
@@ -142,10 +125,10 @@ func TestRefusals(t *testing.T) {
 		{5, 6, raft.ErrProposalDropped, 0}, {6, 6, raft.ErrProposalDropped, 1}, {6, 6, raft.ErrTransferring, 0},
 	} {
 		w, _, n := newLeadingRun()
-		host := n.host.(*leadingHost)
-		host.applied, host.last = tc.applied, tc.last
+		host := n.Host.(*factstest.LeadingHost)
+		host.AppliedIndex, host.Last = tc.applied, tc.last
 		n.proposalAnswered(0, tc.err)
-		if got := w.findings.All(); len(got) != tc.want || tc.want > 0 && got[0].Property != checker.Liveness {
+		if got := w.Config.Findings.All(); len(got) != tc.want || tc.want > 0 && got[0].Property != checker.Liveness {
 			t.Errorf("applied %d of %d, %v: found %v", tc.applied, tc.last, tc.err, got)
 		}
 	}
@@ -158,7 +141,7 @@ func TestOwedAnswersAllocateNothing(t *testing.T) {
 		for context := range uint64(10) {
 			n.readTaken(2, context)
 		}
-		run.now = run.now.Add(time.Second)
+		run.Time = run.Time.Add(time.Second)
 		n.judgeOwed()
 		for context := range uint64(10) {
 			n.readSettled(2, context)

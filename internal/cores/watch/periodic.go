@@ -38,31 +38,31 @@ type lag struct {
 
 // judgePeriodically is called once per election timeout.
 func (w *Watcher) judgePeriodically() {
-	w.nextLook = w.run.Now().Add(w.config.Raft.ElectionTimeout)
-	if w.config.NoLogs || w.config.NoRequests || w.config.NoReactions || w.config.NoDuties {
+	w.nextLook = w.Run.Now().Add(w.Config.Raft.ElectionTimeout)
+	if w.Config.NoLogs || w.Config.NoRequests || w.Config.NoReactions || w.Config.NoDuties {
 		w.nextLook = sim.Never
 		return
 	}
-	leader, members := w.server(w.run.Leader()), faults.Side(0)
+	leader, members := w.server(w.Run.Leader()), faults.Side(0)
 	if leader != nil {
-		voters, learners := w.run.Members()
+		voters, learners := w.Run.Members()
 		members = voters | learners
 	}
 	w.judgeTraffic(leader, members)
-	w.noteCatchUp(leader)
+	w.progress.NoteCatchUp()
 	for _, n := range w.servers {
-		if !n.host.Running() {
+		if !n.Host.Running() {
 			n.lag, n.jointSince = lag{}, 0
 			continue
 		}
 		n.judgeTransfer()
-		n.judgeSnapshotsAtRest()
+		n.beliefs.JudgeSnapshotsAtRest()
 		n.judgeStall()
 		n.judgeDeafLeader()
 		n.judgeStanding()
 		n.judgeJoint()
 		n.judgeMissingLease()
-		if members.Has(n.proc) {
+		if members.Has(n.Proc) {
 			n.judgeLag(leader)
 		} else if leader != nil {
 			n.lag = lag{}
@@ -73,19 +73,19 @@ func (w *Watcher) judgePeriodically() {
 // judgeJoint checks that a leader leaves a joint configuration (paper §6). Cores whose configurations
 // take effect when they are applied may wait until another entry is applied.
 func (n *Server) judgeJoint() {
-	st := &n.status
-	if !n.leavesJoint || n.watcher.config.Abilities.AppliedConfigurations || st.Role != raft.StateLeader || n.owed.term != st.Term || n.owed.committed == sim.Never || st.Commit < st.ConfIndex {
+	st := &n.Status
+	if !n.leavesJoint || n.watcher.Config.Abilities.AppliedConfigurations || st.Role != raft.StateLeader || n.owed.term != st.Term || n.owed.committed == sim.Never || st.Commit < st.ConfIndex {
 		n.jointSince = 0
 		return
 	}
-	now := n.watcher.run.Now()
+	now := n.watcher.Run.Now()
 	n.jointSince = cmp.Or(n.jointSince, now)
-	if since := max(n.jointSince, n.health.since); n.host.Paused() || now <= since.Add(n.timeouts(jointTimeouts)) {
+	if since := max(n.jointSince, n.Health.Since); n.Host.Paused() || now <= since.Add(n.Timeouts(jointTimeouts)) {
 		return
 	}
-	n.watcher.addFinding(checker.Liveness, "joint-not-left", n.id, fmt.Sprintf(
+	n.watcher.AddFinding(checker.Liveness, "joint-not-left", n.ID, fmt.Sprintf(
 		"n%d leads term %d. The joint configuration of entry %d has been committed since %v, and n%d has not left it",
-		n.id, st.Term, st.ConfIndex, n.jointSince, n.id))
+		n.ID, st.Term, st.ConfIndex, n.jointSince, n.ID))
 	n.leavesJoint = false
 }
 
@@ -93,21 +93,21 @@ func (n *Server) judgeJoint() {
 // of a client.
 func (n *Server) judgeLag(leader *Server) {
 	l, w := &n.lag, n.watcher
-	now := w.run.Now()
-	if known := n.reported.last + n.reported.commit + n.pieces + n.steps.count; known != l.known || n.reported.commit >= l.until || l.since == 0 || n == leader ||
-		leader.reported.commit < l.until { // until is from another leader, which may be out of reach
-		*l = lag{known, leader.reported.commit, now}
+	now := w.Run.Now()
+	if known := n.Reported.Last + n.Reported.Commit + n.Pieces + n.Steps.Count; known != l.known || n.Reported.Commit >= l.until || l.since == 0 || n == leader ||
+		leader.Reported.Commit < l.until { // until is from another leader, which may be out of reach
+		*l = lag{known, leader.Reported.Commit, now}
 		return
 	}
-	if w.clocksBroken || w.config.Costs || now <= l.since.Add(n.timeouts(lagTimeouts)) {
+	if w.HasBrokenClocks || w.Config.Costs || now <= l.since.Add(n.Timeouts(lagTimeouts)) {
 		return
 	}
 	// A member whose disk has lost entries gets them again.
-	since := max(l.since, leader.reachesSince(leader), leader.reachesDamagedSince(n), leader.electedAt, n.configuredAt)
-	if now > since.Add(n.timeouts(lagTimeouts)) {
-		w.addFinding(checker.Liveness, "member-left-behind", n.id, fmt.Sprintf(
+	since := max(l.since, leader.ReachesSince(&leader.Node), leader.ReachesDamagedSince(&n.Node), leader.ElectedAt, n.ConfiguredAt)
+	if now > since.Add(n.Timeouts(lagTimeouts)) {
+		w.AddFinding(checker.Liveness, "member-left-behind", n.ID, fmt.Sprintf(
 			"n%d has had entries up to %d and has known of commitments up to %d since %v, but n%d leads and has committed entries up to %d. Both have worked and reached each other since %v",
-			n.id, n.reported.last, n.reported.commit, l.since, leader.id, leader.reported.commit, since))
+			n.ID, n.Reported.Last, n.Reported.Commit, l.since, leader.ID, leader.Reported.Commit, since))
 		l.since = 0
 	}
 }

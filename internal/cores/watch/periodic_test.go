@@ -14,15 +14,15 @@ func TestLagIsThatOfTheLeader(t *testing.T) {
 		"the leader keeps its entries":        {16, 1},
 		"a former leader has committed fewer": {11, 0},
 	} {
-		w, run, _ := newWaitingRun()
+		w, run := newCalmRun()
 		n, leader := w.servers[0], w.servers[1]
-		n.reported.last, n.reported.commit, leader.reported.commit = 11, 11, 16
+		n.Reported.Last, n.Reported.Commit, leader.Reported.Commit = 11, 11, 16
 		for range 2 * lagTimeouts {
-			run.now = run.now.Add(time.Second)
+			run.Time = run.Time.Add(time.Second)
 			n.judgeLag(leader)
-			leader.reported.commit = tc.later
+			leader.Reported.Commit = tc.later
 		}
-		if found := w.findings.All(); len(found) != tc.want {
+		if found := w.Config.Findings.All(); len(found) != tc.want {
 			t.Errorf("%s: %d reports, want %d: %v", name, len(found), tc.want, found)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/internal/run/stage"
 	"raftsim/raft"
 	"raftsim/raft/server"
@@ -14,27 +15,27 @@ import (
 // This file handles the start and end of processes, and the actions of an operator.
 
 func (n *Server) processStarting(repaired bool) {
-	c := &n.watcher.counts
-	if n.host.Restarted() {
+	c := &n.watcher.Tally
+	if n.Host.Restarted() {
 		c.Restarts++
 	}
 	if repaired {
 		c.DamageWithdrawn++
 	}
-	n.counted, n.upkeep = server.Counters{}, upkeep{idle: n.disk.IdleSyncs()}
+	n.counted, n.upkeep = server.Counters{}, upkeep{idle: n.Disk.IdleSyncs()}
 	n.kept = keptRequests{}
-	n.beliefs = beliefs{incarnation: n.beliefs.incarnation, syncs: n.disk.Stats().Syncs}
-	n.watcher.disks.processStarting(n)
+	n.beliefs.ProcessStarting()
+	n.watcher.disks.ProcessStarting(&n.Node)
 }
 
 func (n *Server) processEnding(how stage.DeathCause) {
 	w := n.watcher
-	if n.status.Role == raft.StateLeader {
-		w.leaderDied(n, n.status.Term)
+	if n.Status.Role == raft.StateLeader {
+		w.situations.LeaderDied(&n.Node, n.Status.Term)
 	}
-	w.story.ProcessEnded(&n.told, how)
-	counters := n.host.Counters()
-	addServerCounts(&w.counts, counters)
+	w.Story.ProcessEnded(&n.Told, how)
+	counters := n.Host.Counters()
+	addServerCounts(&w.Tally, counters)
 	if how != stage.Panicked {
 		n.judgeUpkeep(&counters)
 	}
@@ -43,51 +44,52 @@ func (n *Server) processEnding(how stage.DeathCause) {
 // judgeOpenFiles checks a server that has closed its files. A file that is still open was forgotten. A
 // server that forgets files again and again cannot open any more after some time.
 func (n *Server) judgeOpenFiles() {
-	if open := n.disk.OpenFiles(); open > 0 && !n.disk.Frozen() {
-		n.watcher.addFinding(checker.Bound, "files-left-open", n.id, fmt.Sprintf("n%d has closed its files, but %d are still open", n.id, open))
+	if open := n.Disk.OpenFiles(); open > 0 && !n.Disk.Frozen() {
+		n.watcher.AddFinding(checker.Bound, "files-left-open", n.ID, fmt.Sprintf("n%d has closed its files, but %d are still open", n.ID, open))
 	}
 }
 
 func (n *Server) processEnded(how stage.DeathCause) {
 	w := n.watcher
-	w.judges.Crashed(n.id)
-	n.status = raft.Status{}
-	n.heard, n.refusal, n.transfer = heard{}, refusal{}, transfer{asked: sim.Never}
+	w.Checker.Crashed(n.ID)
+	n.Status = raft.Status{}
+	n.Heard, n.refusal, n.transfer = facts.Heard{}, refusal{}, transfer{asked: sim.Never}
 	n.overtaking, n.standing, n.duty = overtaking{}, standing{}, duty{}
 	n.openReads, n.saved = n.openReads[:0], savedSnapshot{}
-	n.accounts.open, n.snapshotAsked = false, false
+	n.accounts.ProcessEnded()
+	n.IsAskedForSnapshot = false
 	switch how {
 	case stage.Removed: // it may return with its disk
 	case stage.PowerLost:
-		w.disks.powerLost(n)
-		w.counts.PowerLosses++
+		w.disks.PowerLost(&n.Node)
+		w.Tally.PowerLosses++
 		return
 	case stage.Crashed:
-		w.counts.Crashes++
+		w.Tally.Crashes++
 	case stage.Panicked:
-		w.counts.Panics++
+		w.Tally.Panics++
 	case stage.Halted:
-		w.counts.Halts++
+		w.Tally.Halts++
 	}
-	w.disks.processEnded(n)
+	w.disks.ProcessEnded(&n.Node)
 }
 
 func (n *Server) joinStarted(again bool) {
 	w := n.watcher
-	w.disks.diskWiped(n)
+	w.disks.DiskWiped(&n.Node)
 	if again {
-		w.judges.Wiped(n.id)
-		w.counts.Rejoined++
+		w.Checker.Wiped(n.ID)
+		w.Tally.Rejoined++
 	}
-	w.judges.Joined(n.id)
-	w.disks.diskReady(n)
-	w.disks.joined(n, n.host.JoinedAfter())
-	w.counts.Joined++
+	w.Checker.Joined(n.ID)
+	w.disks.DiskReady(&n.Node)
+	w.disks.Joined(&n.Node, n.Host.JoinedAfter())
+	w.Tally.Joined++
 }
 
 func (n *Server) changeRequested(err error) {
 	w := n.watcher
-	w.counts.ChangesAsked++
+	w.Tally.ChangesAsked++
 	if err != nil {
 		n.judgeRefusedChange(err)
 	} else {
@@ -95,11 +97,11 @@ func (n *Server) changeRequested(err error) {
 	}
 	switch {
 	case err == nil:
-		w.counts.ChangesBegun++
+		w.Tally.ChangesBegun++
 	case errors.Is(err, raft.ErrConfChangePending):
-		w.counts.ChangesPending++
+		w.Tally.ChangesPending++
 	case errors.Is(err, raft.ErrProposalDropped):
 		n.judgeRefusal()
 	}
-	w.changeAnswered(n, err)
+	w.situations.ChangeAnswered(&n.Node, err)
 }

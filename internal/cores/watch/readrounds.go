@@ -26,11 +26,11 @@ type readRounds struct {
 // judgeReadRound is called when a leader sends a heartbeat.
 func (n *Server) judgeReadRound(m *raft.Message) {
 	r := &n.readRounds
-	if m.Round <= r.newest || !n.leads(m.Term) || !n.watcher.config.OwnCore {
+	if m.Round <= r.newest || !n.Leads(m.Term) || !n.watcher.Config.OwnCore {
 		return // to another follower
 	}
-	now := n.host.LocalTime()
-	due := now-r.at >= int64(n.watcher.config.Raft.HeartbeatInterval)
+	now := n.Host.LocalTime()
+	due := now-r.at >= int64(n.watcher.Config.Raft.HeartbeatInterval)
 	r.newest, r.at = m.Round, now
 	if due {
 		return
@@ -41,15 +41,15 @@ func (n *Server) judgeReadRound(m *raft.Message) {
 	if oldest == 0 {
 		return
 	}
-	contacts := faults.SideOf(n.proc)
+	contacts := faults.SideOf(n.Proc)
 	for i := range n.followers {
 		if n.followers[i].round >= oldest {
 			contacts |= faults.SideOf(sim.ProcID(i + 1))
 		}
 	}
-	conf := n.host.Configuration()
+	conf := n.Host.Configuration()
 	if !contacts.HasMajorityOf(conf.Voters) || !contacts.HasMajorityOf(conf.Outgoing) {
-		n.watcher.addFinding(checker.Bound, "read-rounds-without-answer", n.id, fmt.Sprintf(
-			"n%d leads term %d and sends heartbeats for reads again, although no majority has answered any of the last %d such rounds", n.id, m.Term, maxReadRounds))
+		n.watcher.AddFinding(checker.Bound, "read-rounds-without-answer", n.ID, fmt.Sprintf(
+			"n%d leads term %d and sends heartbeats for reads again, although no majority has answered any of the last %d such rounds", n.ID, m.Term, maxReadRounds))
 	}
 }

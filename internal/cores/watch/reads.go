@@ -21,35 +21,22 @@ type openRead struct {
 	arrived        sim.Time // at this server
 }
 
-// finalRead tells whether a server has answered follower reads in the second half of the quiet end.
-type finalRead struct {
-	asked    sim.Time // when the first one arrived; 0 without one
-	floor    uint64   // last index committed at that time
-	answered bool
-}
-
-// followerRead says when a server last got a follower read, and when it last answered a read.
-type followerRead struct{ asked, answered sim.Time }
-
 // readArrived records a read that the server has to answer.
 func (n *Server) readArrived(r *client.Request) {
 	if r.Kind != client.KindRead {
 		return
 	}
 	if r.Read.Own() {
-		if r.Index > n.appliedIndex() {
-			n.watcher.counts.ReadsWaited++
+		if r.Index > n.AppliedIndex() {
+			n.watcher.Tally.ReadsWaited++
 			if r.Read == client.ReadSequential {
-				n.watcher.counts.SequentialWaited++
+				n.watcher.Tally.SequentialWaited++
 			}
 		}
 		return
 	}
-	if r.Read == client.ReadFollower && n.watcher.end.halfOver && n.finalRead.asked == 0 {
-		n.finalRead = finalRead{asked: n.watcher.run.Now(), floor: n.watcher.judges.LedgerEnd()}
-	}
 	if r.Read == client.ReadFollower {
-		n.followerRead.asked = n.watcher.run.Now()
+		n.progress.FollowerReadArrived()
 	}
 	asked := n.watcher.firstRead(r.Client, r.Seq)
 	if len(n.openReads) == maxOpenReads {
@@ -58,7 +45,7 @@ func (n *Server) readArrived(r *client.Request) {
 	if slices.ContainsFunc(n.openReads, func(o openRead) bool { return o.client == r.Client && o.seq == r.Seq }) {
 		return
 	}
-	n.openReads = append(n.openReads, openRead{r.Client, r.Seq, asked.floor, asked.elected, r.Read == client.ReadLease, n.watcher.run.Now()})
+	n.openReads = append(n.openReads, openRead{r.Client, r.Seq, asked.floor, asked.elected, r.Read == client.ReadLease, n.watcher.Run.Now()})
 }
 
 // firstRead holds the last committed index and the highest term with a leader at the time when a
@@ -77,7 +64,7 @@ func (w *Watcher) firstRead(id, seq uint64) firstRead {
 	if len(asked) == maxFirstReads {
 		asked = asked[:copy(asked, asked[maxFirstReads/2:])]
 	}
-	now := firstRead{seq, w.judges.LedgerEnd(), w.judges.LastTerm()}
+	now := firstRead{seq, w.Checker.LedgerEnd(), w.Checker.LastTerm()}
 	w.firstReads[id] = append(asked, now)
 	return now
 }
@@ -89,11 +76,11 @@ const maxFirstReads = 256
 const maxOpenReads = 1 << 10
 
 func (n *Server) readConfirmed(client, seq, term uint64) {
-	n.watcher.story.ReadConfirmed(&n.told, client, workload.Operation(seq))
+	n.watcher.Story.ReadConfirmed(&n.Told, client, workload.Operation(seq))
 	for i := range n.openReads {
 		if r := &n.openReads[i]; r.client == client && r.seq == seq {
 			if !r.lease || !n.watcher.leasesVoid {
-				n.watcher.judges.ReadConfirmed(n.id, term, r.elected)
+				n.watcher.Checker.ReadConfirmed(n.ID, term, r.elected)
 				n.judgeReadQuorum(r, term)
 			}
 			return
@@ -114,13 +101,4 @@ func (n *Server) finishRead(r *client.Reply) (read openRead, found bool) {
 		}
 	}
 	return openRead{}, false
-}
-
-// appliedIndex returns the last index that the server has applied, 0 while it is down.
-func (n *Server) appliedIndex() uint64 {
-	if !n.host.Up() {
-		return 0
-	}
-	index, _ := n.host.Applied()
-	return index
 }

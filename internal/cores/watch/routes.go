@@ -24,7 +24,7 @@ func (w *Watcher) reportMisrouted(by sim.ProcID, broken, what string, to, believ
 	if by > stage.FrontBase {
 		name = fmt.Sprintf("f%d", by-stage.FrontBase)
 	}
-	w.addFinding(checker.Routing, broken, uint64(by), fmt.Sprintf("%s %s n%d, although it knows n%d as the leader (c%d#%d)", name, what, to, believed, id, seq))
+	w.AddFinding(checker.Routing, broken, uint64(by), fmt.Sprintf("%s %s n%d, although it knows n%d as the leader (c%d#%d)", name, what, to, believed, id, seq))
 }
 
 // routedRequestArrived is called when a request has arrived at a server.
@@ -35,7 +35,7 @@ func (n *Server) routedRequestArrived(r *client.Request) {
 	}
 	routes := &n.watcher.routes
 	if r.Hops == 0 {
-		routes.Took(n.id, r.Client, workload.Operation(r.Seq))
+		routes.Took(n.ID, r.Client, workload.Operation(r.Seq))
 	}
 	if r.Kind == client.KindOpen {
 		routes.Opens(r.Client, workload.Operation(r.Seq))
@@ -46,9 +46,9 @@ func (n *Server) routedRequestArrived(r *client.Request) {
 // judgeForward checks the server that a request is forwarded to.
 func (n *Server) judgeForward(to uint64, r *client.Request) {
 	n.response.forwards++
-	leader := n.host.Status().Lead
-	if broken := n.watcher.routes.Forwarded(n.id, to, leader, r.Client, workload.Operation(r.Seq)); broken != "" {
-		n.watcher.reportMisrouted(n.proc, broken, "forwards to", to, leader, r.Client, workload.Operation(r.Seq))
+	leader := n.Host.Status().Lead
+	if broken := n.watcher.routes.Forwarded(n.ID, to, leader, r.Client, workload.Operation(r.Seq)); broken != "" {
+		n.watcher.reportMisrouted(n.Proc, broken, "forwards to", to, leader, r.Client, workload.Operation(r.Seq))
 	}
 }
 
@@ -58,9 +58,9 @@ func (n *Server) judgeReplyRoute(r *client.Reply) {
 	n.response.replies++
 	switch r.Status {
 	case client.ReplyOK:
-		if r.Session != 0 || w.session.Asked(r.Client, workload.Operation(r.Seq)) == client.ReadLog {
-			if broken := w.routes.Answered(n.id, r.Client, workload.Operation(r.Seq)); broken != "" {
-				w.addFinding(checker.Routing, broken, n.id, fmt.Sprintf("n%d answers c%d's operation #%d, which was sent to another server", n.id, r.Client, workload.Operation(r.Seq)))
+		if r.Session != 0 || w.Config.Session.Asked(r.Client, workload.Operation(r.Seq)) == client.ReadLog {
+			if broken := w.routes.Answered(n.ID, r.Client, workload.Operation(r.Seq)); broken != "" {
+				w.AddFinding(checker.Routing, broken, n.ID, fmt.Sprintf("n%d answers c%d's operation #%d, which was sent to another server", n.ID, r.Client, workload.Operation(r.Seq)))
 			}
 		}
 		if r.Leader != 0 {
@@ -73,9 +73,9 @@ func (n *Server) judgeReplyRoute(r *client.Reply) {
 
 // judgeNamedLeader checks the leader that a server names to a client.
 func (n *Server) judgeNamedLeader(r *client.Reply) {
-	leader := n.host.Status().Lead
-	if broken := n.watcher.routes.Named(n.id, r.Leader, leader, r.Status == client.ReplyRedirect); broken != "" {
-		n.watcher.reportMisrouted(n.proc, broken, "names", r.Leader, leader, r.Client, workload.Operation(r.Seq))
+	leader := n.Host.Status().Lead
+	if broken := n.watcher.routes.Named(n.ID, r.Leader, leader, r.Status == client.ReplyRedirect); broken != "" {
+		n.watcher.reportMisrouted(n.Proc, broken, "names", r.Leader, leader, r.Client, workload.Operation(r.Seq))
 	}
 }
 
@@ -85,28 +85,28 @@ func (n *Server) judgeNamedLeader(r *client.Reply) {
 // the judge of states knows which operations are over.
 func (n *Server) judgeSwallowedRequest(r *client.Request) {
 	w := n.watcher
-	if w.config.NoStates || r.Kind != client.KindCommand || n.response != (requestResponse{}) || n.host.Dying() || !n.host.Running() || n.status.Role == raft.StateLeader {
+	if w.Config.NoStates || r.Kind != client.KindCommand || n.response != (requestResponse{}) || n.Host.Dying() || !n.Host.Running() || n.Status.Role == raft.StateLeader {
 		return
 	}
-	st := n.host.Status()
-	if st.Role == raft.StateLeader || r.Hops == 0 && w.config.Server.Reforward > 0 && (st.Lead == raft.None || n.status.Lead == raft.None) {
+	st := n.Host.Status()
+	if st.Role == raft.StateLeader || r.Hops == 0 && w.Config.Server.Reforward > 0 && (st.Lead == raft.None || n.Status.Lead == raft.None) {
 		return
 	}
-	if w.routes.Forgotten(r.Client, workload.Operation(r.Seq)) || w.judges.TookEffect(r.Client, workload.Operation(r.Seq)) {
+	if w.routes.Forgotten(r.Client, workload.Operation(r.Seq)) || w.Checker.TookEffect(r.Client, workload.Operation(r.Seq)) {
 		return
 	}
-	if !w.judges.TookEffect(r.Client, workload.Operation(r.Prev)) && !w.routes.Begins(r.Client, workload.Operation(r.Prev)) {
+	if !w.Checker.TookEffect(r.Client, workload.Operation(r.Prev)) && !w.routes.Begins(r.Client, workload.Operation(r.Prev)) {
 		return
 	}
-	w.addFinding(checker.Routing, "request-swallowed", n.id,
-		fmt.Sprintf("n%d is not the leader and neither forwarded nor answered c%d's request (#%d.%d, forwarded %d times)", n.id, r.Client, workload.Operation(r.Seq), r.Attempt, r.Hops))
+	w.AddFinding(checker.Routing, "request-swallowed", n.ID,
+		fmt.Sprintf("n%d is not the leader and neither forwarded nor answered c%d's request (#%d.%d, forwarded %d times)", n.ID, r.Client, workload.Operation(r.Seq), r.Attempt, r.Hops))
 }
 
 // judgeBalancing checks the server that a front sends a request to. A balancer that has recently
 // heard from the leader must send it every request that only a leader can answer.
 func (f *Front) judgeBalancing(to uint64, r *client.Request) {
 	w := f.watcher
-	if w.config.Front.Mode != front.Balancer || r.Kind == client.KindRead && (r.Read == client.ReadFollower || r.Read.Own()) {
+	if w.Config.Front.Mode != front.Balancer || r.Kind == client.KindRead && (r.Read == client.ReadFollower || r.Read.Own()) {
 		return
 	}
 	if leader := f.announcedLeader(); leader != 0 && to != leader {
@@ -116,7 +116,7 @@ func (f *Front) judgeBalancing(to uint64, r *client.Request) {
 
 // judgeNamedLeader checks the answer of a registry to a leader lookup.
 func (f *Front) judgeNamedLeader(r *client.Reply) {
-	if f.watcher.config.Front.Mode != front.Registry || r.Status != client.ReplyWho {
+	if f.watcher.Config.Front.Mode != front.Registry || r.Status != client.ReplyWho {
 		return
 	}
 	if leader := f.announcedLeader(); r.Leader != leader {
@@ -125,12 +125,12 @@ func (f *Front) judgeNamedLeader(r *client.Reply) {
 }
 
 func (f *Front) announcedLeader() uint64 {
-	return f.announced.Leader(int64(f.watcher.run.Now()), int64(f.watcher.config.Front.KeepAlive))
+	return f.announced.Leader(int64(f.watcher.Run.Now()), int64(f.watcher.Config.Front.KeepAlive))
 }
 
 // judgeQueueLength checks that a front keeps no more requests than allowed.
 func (f *Front) judgeQueueLength(kept int) {
-	if most := f.watcher.config.Front.Queue; most > 0 && kept > most {
-		f.watcher.addFinding(checker.Bound, "front-queue", uint64(f.proc), fmt.Sprintf("f%d keeps %d requests, but may keep at most %d", f.proc-stage.FrontBase, kept, most))
+	if most := f.watcher.Config.Front.Queue; most > 0 && kept > most {
+		f.watcher.AddFinding(checker.Bound, "front-queue", uint64(f.proc), fmt.Sprintf("f%d keeps %d requests, but may keep at most %d", f.proc-stage.FrontBase, kept, most))
 	}
 }

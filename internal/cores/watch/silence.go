@@ -15,34 +15,34 @@ import (
 // applies only while all clocks are within their bound.
 func (n *Server) judgeSilence(st *raft.Status) {
 	w := n.watcher
-	if st.Role != raft.StateLeader || w.clocksBroken || w.config.Costs {
+	if st.Role != raft.StateLeader || w.HasBrokenClocks || w.Config.Costs {
 		n.announcedTerm = 0
 		return
 	}
-	now := n.host.LocalTime()
-	if n.slowUntil > 0 && n.watcher.run.Now() <= n.slowUntil {
+	now := n.Host.LocalTime()
+	if n.SlowUntil > 0 && n.watcher.Run.Now() <= n.SlowUntil {
 		n.announcedAt = now
 	}
 	if st.Term != n.announcedTerm { // it has just won the term
 		n.announcedAt, n.announcedTerm = now, st.Term
 	}
-	if silent := time.Duration(now - n.announcedAt); silent > w.config.Raft.ElectionTimeout {
-		if w.exempt(checker.ExemptWaitsForDisk, len(n.writes) > 0 && !w.config.Abilities.AsyncWrites) {
+	if silent := time.Duration(now - n.announcedAt); silent > w.Config.Raft.ElectionTimeout {
+		if w.Exempt(checker.ExemptWaitsForDisk, len(n.Writes) > 0 && !w.Config.Abilities.AsyncWrites) {
 			return
 		}
 		n.announcedAt = now
-		other := func(id uint64) bool { return id != n.id }
-		conf := n.host.Configuration()
+		other := func(id uint64) bool { return id != n.ID }
+		conf := n.Host.Configuration()
 		if slices.ContainsFunc(conf.Voters, other) || slices.ContainsFunc(conf.Outgoing, other) || slices.ContainsFunc(conf.Learners, other) {
-			w.addFinding(checker.Liveness, "silent-leader", n.id, fmt.Sprintf("n%d leads term %d and runs, but has sent nothing to its followers for %v%s", n.id, st.Term, silent, n.diskWait()))
+			w.AddFinding(checker.Liveness, "silent-leader", n.ID, fmt.Sprintf("n%d leads term %d and runs, but has sent nothing to its followers for %v%s", n.ID, st.Term, silent, n.diskWait()))
 		}
 	}
 }
 
 // diskWait names a write that has not ended, as a cause of silence. It returns "" if there is no such write.
 func (n *Server) diskWait() string {
-	if len(n.writes) == 0 {
+	if len(n.Writes) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; it has waited for its disk since %v", n.writes[0].at)
+	return fmt.Sprintf("; it has waited for its disk since %v", n.Writes[0].At)
 }

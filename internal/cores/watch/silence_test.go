@@ -5,14 +5,13 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/checker"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/raft"
-	"raftsim/raft/server"
 )
 
 // leader is a server in a configuration. The judge needs only its clock and its configuration.
 type leader struct {
-	Host
+	facts.Host
 	clock time.Duration
 	conf  raft.ConfState
 }
@@ -24,9 +23,11 @@ func (l *leader) Configuration() raft.ConfState { return l.conf }
 // silent for one election timeout.
 func TestSilenceIsMeasuredFromTheElection(t *testing.T) {
 	const timeout = 150 * time.Millisecond
-	w := &Watcher{run: &clock{}, findings: new(checker.Findings), config: Config{Abilities: server.AllAbilities(), Raft: raft.Config{ElectionTimeout: timeout}}}
+	w, _ := newCalmRun()
+	w.Config.Raft.ElectionTimeout = timeout
 	host := &leader{conf: raft.ConfState{Voters: []uint64{1, 2}}}
-	n := &Server{watcher: w, host: host, id: 1}
+	n := w.servers[0]
+	n.Host = host
 	for _, step := range []struct {
 		role  raft.Role
 		after time.Duration
@@ -36,10 +37,10 @@ func TestSilenceIsMeasuredFromTheElection(t *testing.T) {
 		{raft.StateLeader, 1, []string{"LIVE/silent-leader"}}, {raft.StateLeader, timeout, nil},
 	} {
 		host.clock += step.after
-		w.findings.Reset()
+		w.Config.Findings.Reset()
 		n.judgeSilence(&raft.Status{Role: step.role, Term: 99})
 		var got []string
-		for _, v := range w.findings.All() {
+		for _, v := range w.Config.Findings.All() {
 			got = append(got, v.Signature())
 		}
 		if !slices.Equal(got, step.want) {
@@ -59,14 +60,16 @@ func TestOnlyMemberMayBeSilent(t *testing.T) {
 		{raft.ConfState{Voters: alone}, 0}, {raft.ConfState{Voters: alone, Outgoing: alone}, 0},
 		{raft.ConfState{Voters: alone, Outgoing: other}, 1}, {raft.ConfState{Voters: alone, Learners: other}, 1},
 	} {
-		w := &Watcher{run: &clock{}, findings: new(checker.Findings), config: Config{Abilities: server.AllAbilities(), Raft: raft.Config{ElectionTimeout: timeout}}}
+		w, _ := newCalmRun()
+		w.Config.Raft.ElectionTimeout = timeout
 		host := &leader{conf: tc.conf}
-		n := &Server{watcher: w, host: host, id: 1}
+		n := w.servers[0]
+		n.Host = host
 		for range 2 {
 			n.judgeSilence(&raft.Status{Role: raft.StateLeader, Term: 1})
 			host.clock += 2 * timeout
 		}
-		if got := len(w.findings.All()); got != tc.want {
+		if got := len(w.Config.Findings.All()); got != tc.want {
 			t.Errorf("%+v: %d violations, want %d", tc.conf, got, tc.want)
 		}
 	}
@@ -75,9 +78,11 @@ func TestOnlyMemberMayBeSilent(t *testing.T) {
 // A leader that was the only member owes a new one its first message within an election timeout.
 func TestNewMemberMayWaitForItsFirstHeartbeat(t *testing.T) {
 	const timeout = 150 * time.Millisecond
-	w := &Watcher{run: &clock{}, findings: new(checker.Findings), config: Config{Abilities: server.AllAbilities(), Raft: raft.Config{ElectionTimeout: timeout}}}
+	w, _ := newCalmRun()
+	w.Config.Raft.ElectionTimeout = timeout
 	host := &leader{conf: raft.ConfState{Voters: []uint64{1}}}
-	n := &Server{watcher: w, host: host, id: 1}
+	n := w.servers[0]
+	n.Host = host
 	n.configurationChanged(1)
 	for _, step := range []struct {
 		after time.Duration
@@ -85,7 +90,7 @@ func TestNewMemberMayWaitForItsFirstHeartbeat(t *testing.T) {
 	}{{0, 0}, {timeout - 1, 0}, {timeout, 0}, {1, 1}} {
 		host.clock += step.after
 		n.judgeSilence(&raft.Status{Role: raft.StateLeader, Term: 1})
-		if got := len(w.findings.All()); got != step.want {
+		if got := len(w.Config.Findings.All()); got != step.want {
 			t.Errorf("%v: %d violations, want %d", host.clock, got, step.want)
 		}
 		if step.after == timeout-1 {

@@ -22,14 +22,14 @@ type standing struct {
 }
 
 // timeoutBegins is called when the election timeout of a server may begin anew.
-func (n *Server) timeoutBegins() { n.standing.since = max(n.standing.since, n.host.LocalTime()) }
+func (n *Server) timeoutBegins() { n.standing.since = max(n.standing.since, n.Host.LocalTime()) }
 
 // membershipChanged is called when another configuration is in force at the server.
 func (n *Server) membershipChanged(index uint64, conf *raft.ConfState) {
-	s, votes := &n.standing, conf.IsVoter(n.id)
-	entry, _, _ := n.host.Entry(index)
+	s, votes := &n.standing, conf.IsVoter(n.ID)
+	entry, _, _ := n.Host.Entry(index)
 	if index != s.conf || entry.Term != s.term || !s.known {
-		former, held, _ := n.host.Entry(s.conf)
+		former, held, _ := n.Host.Entry(s.conf)
 		wasCut := held && former.Term != s.term
 		s.votedBefore = s.known && s.votes && !wasCut && n.nextChange(s.conf) == index
 	}
@@ -37,7 +37,7 @@ func (n *Server) membershipChanged(index uint64, conf *raft.ConfState) {
 	n.readRounds.begun = [maxReadRounds]uint64{} // other followers confirm the next ones
 	for i := range n.followers {
 		if !conf.IsMember(uint64(i + 1)) {
-			n.followers[i].away = true
+			n.followers[i].Away = true
 		}
 	}
 }
@@ -46,7 +46,7 @@ func (n *Server) membershipChanged(index uint64, conf *raft.ConfState) {
 // or if the log does not have all entries up to there.
 func (n *Server) nextChange(after uint64) uint64 {
 	for i := after + 1; ; i++ {
-		if e, held, _ := n.host.Entry(i); !held {
+		if e, held, _ := n.Host.Entry(i); !held {
 			return 0
 		} else if e.Type == raft.EntryConfChange {
 			return i
@@ -56,10 +56,10 @@ func (n *Server) nextChange(after uint64) uint64 {
 
 // judgeForgottenLeader is called when a follower no longer knows a leader, and its term is the same.
 func (n *Server) judgeForgottenLeader() {
-	if d, ok := n.silentFor(); ok && n.watcher.config.OwnCore && d < n.watcher.config.Raft.ElectionTimeout {
-		n.watcher.addFinding(checker.Liveness, "leader-forgotten", n.id, fmt.Sprintf(
+	if d, ok := n.silentFor(); ok && n.watcher.Config.OwnCore && d < n.watcher.Config.Raft.ElectionTimeout {
+		n.watcher.AddFinding(checker.Liveness, "leader-forgotten", n.ID, fmt.Sprintf(
 			"n%d knows no leader any more, although it has heard n%d, which leads term %d, %v ago; the election timeout is %v",
-			n.id, n.status.Lead, n.heard.term, d, n.watcher.config.Raft.ElectionTimeout))
+			n.ID, n.Status.Lead, n.Heard.Term, d, n.watcher.Config.Raft.ElectionTimeout))
 	}
 }
 
@@ -67,19 +67,18 @@ func (n *Server) judgeForgottenLeader() {
 // not committed yet. So it may be the only server that can be elected.
 func (n *Server) judgeStanding() {
 	w, s := n.watcher, &n.standing
-	timeout := int64(w.config.Raft.ElectionTimeout)
-	if !w.config.OwnCore || w.config.Costs || w.clocksBroken || n.status.Role != raft.StateFollower || len(n.writes) > 0 || !s.votes && !s.votedBefore ||
-		n.host.LocalTime()-max(n.heard.at, s.since) <= 2*timeout+timeout/8 {
+	timeout := int64(w.Config.Raft.ElectionTimeout)
+	if !w.Config.OwnCore || w.Config.Costs || w.HasBrokenClocks || n.Status.Role != raft.StateFollower || len(n.Writes) > 0 || !s.votes && !s.votedBefore ||
+		n.Host.LocalTime()-max(n.Heard.At, s.since) <= 2*timeout+timeout/8 {
 		return
 	}
-	st := &n.scratch
-	n.host.ReadStatus(st)
+	st := n.FreshStatus()
 	if st.Role != raft.StateFollower || st.Abstaining || st.Stalled || st.Replacing || st.ConfIndex != s.conf || !s.votes && st.ConfIndex <= st.Commit ||
-		!n.runsSince(w.run.Now().Add(-w.config.Raft.ElectionTimeout/4)) || n.slowWrite > 0 && w.run.Now() < n.slowWrite.Add(n.timeouts(3)) || n.excusesDelay() {
+		!n.RunsSince(w.Run.Now().Add(-w.Config.Raft.ElectionTimeout/4)) || n.SlowWrite > 0 && w.Run.Now() < n.SlowWrite.Add(n.Timeouts(3)) || n.ExcusesDelay() {
 		return
 	}
-	w.addFinding(checker.Liveness, "election-missing", n.id, fmt.Sprintf(
+	w.AddFinding(checker.Liveness, "election-missing", n.ID, fmt.Sprintf(
 		"n%d may be elected and has heard no leader of term %d for %v, but it does not stand for election; the election timeout is %v",
-		n.id, st.Term, w.config.Raft.ElectionTimeout*2, w.config.Raft.ElectionTimeout))
-	s.since = n.host.LocalTime()
+		n.ID, st.Term, w.Config.Raft.ElectionTimeout*2, w.Config.Raft.ElectionTimeout))
+	s.since = n.Host.LocalTime()
 }

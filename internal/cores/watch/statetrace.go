@@ -16,7 +16,7 @@ func (n *Server) traceEntry(e *raft.Entry, outcomes []statemachine.Outcome, hash
 	var input, answers sim.Digest
 	input.Bytes(e.Data)
 	s := sim.State{By: sim.ByEntry, Entry: e.Index, Input: input.Sum(), Hash: hash}
-	line := fmt.Appendf(nil, "n%d applied entry %d: state %016x", n.id, e.Index, hash)
+	line := fmt.Appendf(nil, "n%d applied entry %d: state %016x", n.ID, e.Index, hash)
 	answered := 0
 	for i := range outcomes {
 		if o := &outcomes[i]; o.Status == statemachine.StatusApplied && o.Kind == statemachine.EnvelopeCommand {
@@ -34,7 +34,7 @@ func (n *Server) traceEntry(e *raft.Entry, outcomes []statemachine.Outcome, hash
 // traceRestored reports the state of the server after it has restored a snapshot.
 func (n *Server) traceRestored(index, hash uint64) {
 	if n.watcher.states != nil {
-		n.trace(sim.State{By: sim.BySnapshot, Entry: index, Hash: hash}, fmt.Appendf(nil, "n%d restored the snapshot of entry %d: state %016x", n.id, index, hash))
+		n.trace(sim.State{By: sim.BySnapshot, Entry: index, Hash: hash}, fmt.Appendf(nil, "n%d restored the snapshot of entry %d: state %016x", n.ID, index, hash))
 	}
 }
 
@@ -44,15 +44,15 @@ func (n *Server) traceEnd() {
 		return
 	}
 	var disk sim.Digest
-	n.disk.Fold(&disk)
+	n.Disk.Fold(&disk)
 	s := sim.State{By: sim.AtEnd, Input: disk.Sum()}
-	if n.host.Up() {
-		s.Entry, s.Hash = n.host.Applied()
+	if n.Host.Up() {
+		s.Entry, s.Hash = n.Host.Applied()
 	}
-	n.trace(s, fmt.Appendf(nil, "n%d ends after entry %d: state %016x, disk %016x", n.id, s.Entry, s.Hash, s.Input))
+	n.trace(s, fmt.Appendf(nil, "n%d ends after entry %d: state %016x, disk %016x", n.ID, s.Entry, s.Hash, s.Input))
 }
 
 func (n *Server) trace(s sim.State, line []byte) {
-	s.At, s.Proc = n.watcher.run.Now(), n.proc
+	s.At, s.Proc = n.watcher.Run.Now(), n.Proc
 	n.watcher.states.State(s, line)
 }

@@ -1,30 +1,22 @@
 package watch
 
 import (
-	"raftsim/internal/cores/story"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
-
-func newStory(run Run, c *Config) *story.Story {
-	return story.New(run, story.Config{
-		Narrator: c.Narrator, Events: c.Events, Slots: c.Slots, Noisy: c.Noisy, Vocabulary: c.Vocabulary, Application: c.Application,
-		ElectionPurpose: c.ElectionPurpose, ElectionTimeout: c.Raft.ElectionTimeout, LeaseReads: c.Raft.LeaseReads,
-	})
-}
 
 // WrapForStory is story.Story.Wrap.
 func (w *Watcher) WrapForStory(s workload.Session, t sim.Tracer) (workload.Session, sim.Tracer) {
 	if w == nil {
 		return s, t
 	}
-	return w.story.Wrap(s, t)
+	return w.Story.Wrap(s, t)
 }
 
 // Tell is story.Story.Tell.
 func (w *Watcher) Tell(kind, text string, values ...any) {
 	if w != nil {
-		w.story.Tell(kind, text, values...)
+		w.Story.Tell(kind, text, values...)
 	}
 }
 
@@ -32,20 +24,20 @@ func (w *Watcher) Tell(kind, text string, values ...any) {
 // if there is one. Package stage writes the others. Hosts call it after each step.
 func (w *Watcher) RecordViolations() {
 	if w != nil {
-		w.story.RecordViolations(&w.judges.Findings)
+		w.Story.RecordViolations(&w.Checker.Findings)
 	}
 }
 
 // RecordState writes a changed state of the server into the record, if there is one. Hosts call it after each step.
 func (n *Server) RecordState() {
 	if n != nil {
-		n.watcher.story.RecordState(&n.told)
+		n.watcher.Story.RecordState(&n.Told)
 	}
 }
 
 // RecordWaits writes into the record what the server waits for. Hosts call it at a standstill.
 func (n *Server) RecordWaits() {
 	if n != nil {
-		n.watcher.story.RecordWaits(&n.told, n.watcher.judges.LedgerEnd())
+		n.watcher.Story.RecordWaits(&n.Told, n.watcher.Checker.LedgerEnd())
 	}
 }

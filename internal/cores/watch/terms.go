@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/raft"
 )
 
@@ -12,7 +13,7 @@ import (
 // leader disregards requests for votes (thesis §4.2.3). The term of a pre-vote has not begun on any
 // server.
 func (n *Server) judgeTerm(m *raft.Message) {
-	if m.Term <= n.status.Term || !n.host.Running() {
+	if m.Term <= n.Status.Term || !n.Host.Running() {
 		return
 	}
 	switch m.Type {
@@ -23,22 +24,22 @@ func (n *Server) judgeTerm(m *raft.Message) {
 			return
 		}
 	case raft.MsgApp, raft.MsgHeartbeat, raft.MsgSnap, raft.MsgTimeoutNow:
-		if n.joinedAfter > 0 && m.Epoch <= n.joinedAfter {
+		if n.JoinedAfter > 0 && m.Epoch <= n.JoinedAfter {
 			return // the leader means the former member with this id
 		}
 	}
-	if term := n.host.Status().Term; term < m.Term {
+	if term := n.Host.Status().Term; term < m.Term {
 		why := ""
 		answer := m.Type == raft.MsgAppResp || m.Type == raft.MsgHeartbeatResp || m.Type == raft.MsgVoteResp ||
 			m.Type == raft.MsgPreVoteResp || m.Type == raft.MsgReadIndexResp
-		if conf := n.host.Configuration(); answer && !conf.IsMember(m.From) {
-			if !n.watcher.config.Abilities.Strict {
+		if conf := n.Host.Configuration(); answer && !conf.IsMember(m.From) {
+			if !n.watcher.Config.Abilities.Strict {
 				return
 			}
 			why = "; that was an answer of a server outside its configuration"
 		}
-		n.watcher.addFinding(checker.Liveness, "later-term-ignored", n.id, fmt.Sprintf(
-			"n%d stays in term %d although n%d has told it of term %d%s", n.id, term, m.From, m.Term, why))
+		n.watcher.AddFinding(checker.Liveness, "later-term-ignored", n.ID, fmt.Sprintf(
+			"n%d stays in term %d although n%d has told it of term %d%s", n.ID, term, m.From, m.Term, why))
 	}
 }
 
@@ -46,14 +47,14 @@ func (n *Server) judgeTerm(m *raft.Message) {
 // a leader serves no client, and its heartbeats keep the others from an election. Package raft
 // promises to step down. Other cores may go on.
 func (n *Server) judgeStall() {
-	w, now := n.watcher, n.watcher.run.Now()
-	if !n.leads(n.status.Term) || len(n.writes) == 0 || !w.config.OwnCore || n.host.Paused() || w.clocksBroken || w.config.Costs {
+	w, now := n.watcher, n.watcher.Run.Now()
+	if !n.Leads(n.Status.Term) || len(n.Writes) == 0 || !w.Config.OwnCore || n.Host.Paused() || w.HasBrokenClocks || w.Config.Costs {
 		return
 	}
-	since := max(n.writes[0].at, n.syncedAt, n.resumedAt)
-	if now > since.Add(n.timeouts(leadingTimeouts)) {
-		w.addFinding(checker.Liveness, "leads-without-disk", n.id, fmt.Sprintf(
-			"n%d leads term %d although its disk has completed no write since %v", n.id, n.status.Term, since))
-		n.syncedAt = now // report it once in a while
+	since := max(n.Writes[0].At, n.SyncedAt, n.ResumedAt)
+	if now > since.Add(n.Timeouts(facts.LeadingTimeouts)) {
+		w.AddFinding(checker.Liveness, "leads-without-disk", n.ID, fmt.Sprintf(
+			"n%d leads term %d although its disk has completed no write since %v", n.ID, n.Status.Term, since))
+		n.SyncedAt = now // report it once in a while
 	}
 }

@@ -52,29 +52,29 @@ type calm struct {
 // judgeTraffic is called once per election timeout. leader is nil if there is none.
 func (w *Watcher) judgeTraffic(leader *Server, members faults.Side) {
 	if w.isCalm(leader, members) {
-		if w.run.Now() < w.calm.since.Add(leader.timeouts(calmTimeouts)) {
+		if w.Run.Now() < w.calm.since.Add(leader.Timeouts(calmTimeouts)) {
 			return
 		}
 		w.judgeMessages(leader, members)
 		leader.judgeBytes()
 	}
-	w.calm = calm{leader: leader, since: w.run.Now()}
+	w.calm = calm{leader: leader, since: w.Run.Now()}
 	if leader != nil {
-		w.calm.term = leader.status.Term
+		w.calm.term = leader.Status.Term
 	}
 	for _, n := range w.servers {
-		n.sentBefore, n.lastBefore = n.sent, n.reported.last
+		n.sentBefore, n.lastBefore = n.sent, n.Reported.Last
 	}
 }
 
 // isCalm reports whether the calm that began at the last judgement lasts.
 func (w *Watcher) isCalm(leader *Server, members faults.Side) bool {
 	c := &w.calm
-	if leader == nil || leader != c.leader || !leader.leads(c.term) || !w.run.MembershipSettled() || w.clocksBroken || w.config.Costs {
+	if leader == nil || leader != c.leader || !leader.Leads(c.term) || !w.Run.MembershipSettled() || w.HasBrokenClocks || w.Config.Costs {
 		return false
 	}
 	for _, n := range w.servers {
-		if members.Has(n.proc) && max(leader.reachesSince(n), n.configuredAt, n.committedAt) > c.since {
+		if members.Has(n.Proc) && max(leader.ReachesSince(&n.Node), n.ConfiguredAt, n.CommittedAt) > c.since {
 			return false
 		}
 	}
@@ -83,29 +83,29 @@ func (w *Watcher) isCalm(leader *Server, members faults.Side) bool {
 
 // judgeMessages compares the number of messages with the needs of the followers.
 func (w *Watcher) judgeMessages(leader *Server, members faults.Side) {
-	if !w.config.Abilities.Strict {
+	if !w.Config.Abilities.Strict {
 		return
 	}
 	sent, allowed, most, by := w.countMessages(leader, members)
-	if sent > allowed && w.exempt(checker.ExemptDoubledMessages, w.config.Slowness.Doubled) {
+	if sent > allowed && w.Exempt(checker.ExemptDoubledMessages, w.Config.Slowness.Doubled) {
 		allowed *= 2
 	}
 	if sent > allowed {
-		w.addFinding(checker.Bound, "messages-without-need", by.id, fmt.Sprintf(
+		w.AddFinding(checker.Bound, "messages-without-need", by.ID, fmt.Sprintf(
 			"the members have sent each other %d messages since %v, and n%d most of them, %d. Heartbeats, entries and reads need at most %d",
-			sent, w.calm.since, by.id, most, allowed))
+			sent, w.calm.since, by.ID, most, allowed))
 	}
 }
 
 // countMessages returns how many messages the members have sent in the calm, and how many they needed at most.
 // It also returns the most that one server has sent, and that server.
 func (w *Watcher) countMessages(leader *Server, members faults.Side) (sent, allowed, most uint64, by *Server) {
-	beats := uint64(w.run.Now().Sub(w.calm.since)/w.config.Raft.HeartbeatInterval) + 1
+	beats := uint64(w.Run.Now().Sub(w.calm.since)/w.Config.Raft.HeartbeatInterval) + 1
 	reads := leader.sent.reads - leader.sentBefore.reads
 	needs := beats // a former member may ask for votes
 	by = leader
 	for _, n := range w.servers {
-		if !members.Has(n.proc) {
+		if !members.Has(n.Proc) {
 			continue
 		}
 		messages := n.sent.messages - n.sentBefore.messages
@@ -113,7 +113,7 @@ func (w *Watcher) countMessages(leader *Server, members faults.Side) (sent, allo
 			by, most = n, messages
 		}
 		if n != leader {
-			needs += beats + reads + leader.status.LastIndex - min(n.lastBefore, leader.status.LastIndex)
+			needs += beats + reads + leader.Status.LastIndex - min(n.lastBefore, leader.Status.LastIndex)
 		}
 	}
 	return sent, needMessages*needs + w.calm.earlier, most, by
@@ -122,14 +122,14 @@ func (w *Watcher) countMessages(leader *Server, members faults.Side) (sent, allo
 // judgeBytes compares the data that a leader has sent with the data that its followers lacked. A core
 // without limits may send all entries that are not acknowledged with each new one.
 func (n *Server) judgeBytes() {
-	if !n.watcher.config.Limited {
+	if !n.watcher.Config.Limited {
 		return
 	}
 	bytes, needed := n.sent.bytes-n.sentBefore.bytes, n.sent.needed-n.sentBefore.needed
 	if bytes > needCopies*needed {
-		n.watcher.addFinding(checker.Bound, "entries-sent-again", n.id, fmt.Sprintf(
+		n.watcher.AddFinding(checker.Bound, "entries-sent-again", n.ID, fmt.Sprintf(
 			"n%d leads term %d and has sent %d bytes of entries since %v, but its followers needed only %d. No message was lost",
-			n.id, n.status.Term, bytes, n.watcher.calm.since, needed))
+			n.ID, n.Status.Term, bytes, n.watcher.calm.since, needed))
 	}
 }
 
@@ -143,4 +143,17 @@ func (n *Server) entriesSent(f *follower, entries []raft.Entry) {
 			n.sent.needed += size
 		}
 	}
+}
+
+// owesNothing reports whether no rule waits for a leader, and its cluster has sent no more than it needs.
+func (n *Server) owesNothing(members faults.Side) bool {
+	w, st := n.watcher, n.FreshStatus()
+	if len(n.owed.reads) > 0 || n.leaseless > 0 || n.leavesJoint || st.Transferee != raft.None || n.transfer.asked != sim.Never {
+		return false
+	}
+	if w.calm.leader != n {
+		return true
+	}
+	sent, allowed, _, _ := w.countMessages(n, members)
+	return sent <= allowed && n.sent.bytes-n.sentBefore.bytes <= needCopies*(n.sent.needed-n.sentBefore.needed)
 }

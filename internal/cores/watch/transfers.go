@@ -30,64 +30,64 @@ const transferTimeouts = 2
 // status.
 func (n *Server) transferChanged(st *raft.Status) {
 	t := &n.transfer
-	if was := n.status.Transferee; was == t.to && was != raft.None && t.asked == sim.Never && st.Role == raft.StateLeader && st.Term == t.term &&
-		was <= uint64(len(n.followers)) && n.followers[was-1].acked >= n.status.LastIndex && n.status.LastIndex > 0 {
-		if conf := n.host.Configuration(); conf.IsVoter(was) && n.watcher.config.Abilities.Strict { // a leader must give up if its target no longer votes
-			n.watcher.addFinding(checker.Liveness, "transfer-not-begun", n.id, fmt.Sprintf(
+	if was := n.Status.Transferee; was == t.to && was != raft.None && t.asked == sim.Never && st.Role == raft.StateLeader && st.Term == t.term &&
+		was <= uint64(len(n.followers)) && n.followers[was-1].Acked >= n.Status.LastIndex && n.Status.LastIndex > 0 {
+		if conf := n.Host.Configuration(); conf.IsVoter(was) && n.watcher.Config.Abilities.Strict { // a leader must give up if its target no longer votes
+			n.watcher.AddFinding(checker.Liveness, "transfer-not-begun", n.ID, fmt.Sprintf(
 				"n%d leads term %d and gave up a transfer to n%d. It never asked n%d to stand for election, although n%d had acknowledged its whole log, up to entry %d",
-				n.id, t.term, was, was, was, n.followers[was-1].acked)+n.diskWait())
+				n.ID, t.term, was, was, was, n.followers[was-1].Acked)+n.diskWait())
 		}
 	}
-	if n.status.Transferee != raft.None && st.Role == raft.StateLeader && st.Term == n.status.Term {
+	if n.Status.Transferee != raft.None && st.Role == raft.StateLeader && st.Term == n.Status.Term {
 		n.judgeTransferTime()
 	}
 	if st.Transferee != raft.None || t.asked == sim.Never {
 		*t = transfer{to: st.Transferee, term: st.Term, asked: sim.Never}
 	}
-	t.began = n.host.LocalTime()
+	t.began = n.Host.LocalTime()
 }
 
 // judgeTransferTime is called during a transfer, and when a leader has given it up and goes on leading. It
 // refuses all proposals during a transfer, so it must not wait for longer than an election timeout.
 func (n *Server) judgeTransferTime() {
-	w, timeout := n.watcher, n.watcher.config.Raft.ElectionTimeout
-	if w.config.NoSituations || w.clocksBroken {
+	w, timeout := n.watcher, n.watcher.Config.Raft.ElectionTimeout
+	if w.Config.NoSituations || w.HasBrokenClocks {
 		return // without situations, the judges see the end only with the next Ready
 	}
-	took := time.Duration(n.host.LocalTime() - n.transfer.began)
-	if took <= timeout+timeout/64 || !w.config.OwnCore || w.config.Costs || !n.runsSince(w.run.Now().Add(-2*timeout)) || n.excusesDelay() {
+	took := time.Duration(n.Host.LocalTime() - n.transfer.began)
+	if took <= timeout+timeout/64 || !w.Config.OwnCore || w.Config.Costs || !n.RunsSince(w.Run.Now().Add(-2*timeout)) || n.ExcusesDelay() {
 		return
 	}
-	w.addFinding(checker.Liveness, "transfer-too-long", n.id, fmt.Sprintf(
+	w.AddFinding(checker.Liveness, "transfer-too-long", n.ID, fmt.Sprintf(
 		"n%d leads term %d and has refused all proposals for %v because of a transfer to n%d; the election timeout is %v",
-		n.id, n.status.Term, took, n.status.Transferee, timeout))
+		n.ID, n.Status.Term, took, n.Status.Transferee, timeout))
 }
 
 // electionAsked is called when the server sends a request to stand for election.
 func (n *Server) electionAsked(m *raft.Message) {
-	n.handedOver = m.Term
+	n.HandedOver = m.Term
 	if m.To == n.transfer.to && m.Term == n.transfer.term {
-		n.transfer.asked = n.watcher.run.Now()
+		n.transfer.asked = n.watcher.Run.Now()
 	}
 }
 
 // judgeTransfer checks a running server from time to time.
 func (n *Server) judgeTransfer() {
-	t, now := &n.transfer, n.watcher.run.Now()
-	if n.status.Transferee != raft.None && n.leads(t.term) {
+	t, now := &n.transfer, n.watcher.Run.Now()
+	if n.Status.Transferee != raft.None && n.Leads(t.term) {
 		n.judgeTransferTime() // it may never give up
 	}
-	if t.asked == sim.Never || t.to == raft.None || now <= t.asked.Add(n.timeouts(transferTimeouts)) {
+	if t.asked == sim.Never || t.to == raft.None || now <= t.asked.Add(n.Timeouts(transferTimeouts)) {
 		return
 	}
 	to, term, asked, target := t.to, t.term, t.asked, n.watcher.server(sim.ProcID(t.to))
 	*t = transfer{asked: sim.Never} // judged
-	if !n.leads(term) || target == nil || n.watcher.clocksBroken || n.watcher.config.Costs {
+	if !n.Leads(term) || target == nil || n.watcher.HasBrokenClocks || n.watcher.Config.Costs {
 		return
 	}
-	if since := max(n.reachesSince(n), n.reachesSince(target)); asked > since.Add(n.timeouts(transferTimeouts)) {
-		n.watcher.addFinding(checker.Liveness, "transfer-without-effect", n.id, fmt.Sprintf(
+	if since := max(n.ReachesSince(&n.Node), n.ReachesSince(&target.Node)); asked > since.Add(n.Timeouts(transferTimeouts)) {
+		n.watcher.AddFinding(checker.Liveness, "transfer-without-effect", n.ID, fmt.Sprintf(
 			"n%d asked n%d at %v to stand for election, and still leads term %d. Both have worked and reached each other since %v",
-			n.id, to, asked, term, since))
+			n.ID, to, asked, term, since))
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/checker"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/raft/client"
 	"raftsim/raft/server"
 )
@@ -26,27 +27,24 @@ func (u *upkeep) replyCounted(r *client.Reply) {
 	}
 }
 
-// manyWaiting is the number of places with which a server can remember all losses of a run.
-const manyWaiting = 1024
-
 // judgeUpkeep is called at the end of a process, and for running ones at the end of the run.
 func (n *Server) judgeUpkeep(c *server.Counters) {
 	w, u := n.watcher, &n.upkeep
-	if w.config.NoRequests || w.config.NoDuties {
+	if w.Config.NoRequests || w.Config.NoDuties {
 		return
 	}
-	n.judgeCounters(c)
-	if c.Dropped != u.told && w.config.Server.MaxWaiting >= manyWaiting {
-		w.addFinding(checker.Routing, "loss-not-reported", n.id, fmt.Sprintf(
-			"n%d knew of %d lost commands of its clients, and reported %d as lost", n.id, c.Dropped, u.told))
+	n.beliefs.JudgeCounters(c)
+	if c.Dropped != u.told && w.Config.Server.MaxWaiting >= facts.ManyWaiting {
+		w.AddFinding(checker.Routing, "loss-not-reported", n.ID, fmt.Sprintf(
+			"n%d knew of %d lost commands of its clients, and reported %d as lost", n.ID, c.Dropped, u.told))
 	}
-	if c.ChunksDropped > 0 && !n.health.damaged {
-		w.addFinding(checker.Bound, "snapshot-removed-too-early", n.id, fmt.Sprintf(
-			"n%d had to send %d parts of snapshots that it had removed", n.id, c.ChunksDropped))
+	if c.ChunksDropped > 0 && !n.Health.Damaged {
+		w.AddFinding(checker.Bound, "snapshot-removed-too-early", n.ID, fmt.Sprintf(
+			"n%d had to send %d parts of snapshots that it had removed", n.ID, c.ChunksDropped))
 	}
-	if idle := n.disk.IdleSyncs(); idle > u.idle {
-		w.addFinding(checker.Bound, "sync-without-need", n.id, fmt.Sprintf(
-			"n%d has synced files %d times although it had not changed them since their last sync", n.id, idle-u.idle))
+	if idle := n.Disk.IdleSyncs(); idle > u.idle {
+		w.AddFinding(checker.Bound, "sync-without-need", n.ID, fmt.Sprintf(
+			"n%d has synced files %d times although it had not changed them since their last sync", n.ID, idle-u.idle))
 		u.idle = idle
 	}
 }
@@ -57,13 +55,12 @@ func (n *Server) judgeCompacted() {
 	u := &n.upkeep
 	saved := u.saved
 	u.saved = 0
-	if !n.watcher.config.Compacts {
+	if !n.watcher.Config.Compacts {
 		return
 	}
-	st := &n.scratch
-	n.host.ReadStatus(st)
+	st := n.FreshStatus()
 	if needless := st.FirstIndex - 1; needless > u.compacted && needless <= saved && !st.Replacing {
-		n.watcher.addFinding(checker.Bound, "log-not-compacted", n.id, fmt.Sprintf(
-			"n%d has a durable snapshot up to entry %d, and needs no entry up to %d, but keeps those from %d on", n.id, saved, needless, u.compacted+1))
+		n.watcher.AddFinding(checker.Bound, "log-not-compacted", n.ID, fmt.Sprintf(
+			"n%d has a durable snapshot up to entry %d, and needs no entry up to %d, but keeps those from %d on", n.ID, saved, needless, u.compacted+1))
 	}
 }

@@ -6,7 +6,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/internal/cores/world"
 	"raftsim/raft"
 	"raftsim/raft/server"
@@ -164,7 +164,7 @@ func TestLiesAreFoundOut(t *testing.T) {
 				scenario, options.Tracer = scenarios.Scenario{NewCore: l.newCore, Abilities: &complete}, nil
 			}
 			search := newSeedSearch(t, scenario)
-			stepOf := func(seed uint64, selection watch.Selection) (step uint64, found bool) {
+			stepOf := func(seed uint64, selection facts.Selection) (step uint64, found bool) {
 				c, err := search.catalogue.Case("short", seed)
 				if err != nil {
 					t.Fatal(err)
@@ -183,8 +183,8 @@ func TestLiesAreFoundOut(t *testing.T) {
 				return res.Violations[i].Step, true
 			}
 			for seed := uint64(1); seed <= seedsMax; seed++ {
-				if step, found := stepOf(seed, watch.Selection{}); found {
-					if few, _ := stepOf(seed, watch.SelectionFor(l.rule)); few != step {
+				if step, found := stepOf(seed, facts.Selection{}); found {
+					if few, _ := stepOf(seed, facts.SelectionFor(l.rule)); few != step {
 						t.Errorf("seed %d: all watchers see %s in step %d, the selected ones in step %d", seed, l.rule, step, few)
 					}
 					return

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/internal/run/contract"
 	"raftsim/raft"
 	"raftsim/scenarios"
@@ -27,7 +27,7 @@ type besideRow struct {
 	file     string   // a seed file in place of the seed
 	set      string   // assignments of options, between spaces
 	lines    []string // disturbances
-	watch    watch.Selection
+	watch    facts.Selection
 
 	otherCore bool      // the judges do not take the cores for package raft
 	blocks    bool      // such a core does not declare AsyncWrites
@@ -245,7 +245,7 @@ func exemptionsOfRules() []besideRow {
 		},
 		{
 			exemption: checker.ExemptSelectedJudges, name: "followers answer reads alone, and no judge follows reads", wholeRule: "the quorum of a read",
-			set: "workload.pause=5ms workload.spread=true " + allReads, watch: watch.Selection{NoRequests: true},
+			set: "workload.pause=5ms workload.spread=true " + allReads, watch: facts.Selection{NoRequests: true},
 			bug: planted{bug: readingAlone}, want: "LIN/not-linearizable",
 		},
 	}

@@ -3,7 +3,7 @@ package world
 import (
 	"time"
 
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/internal/run/contract"
 	"raftsim/raft"
 	"raftsim/raft/client"
@@ -34,8 +34,8 @@ type Config struct {
 	// RestartClients is the probability that a client restarts after it has begun an operation.
 	RestartClients sim.Ratio
 	ApplyCost      time.Duration  // time that a server needs to apply an entry
-	Slowness       watch.Slowness // progress that judges do not demand
-	EntryTime      time.Duration  // see watch.Config
+	Slowness       facts.Slowness // progress that judges do not demand
+	EntryTime      time.Duration  // see facts.Config
 	// Judges decode the bytes on disks; otherwise they use the tickets of the servers.
 	DecodeDisks bool
 	Memberships []Membership // memberships that the operator brings about one after the other
@@ -51,5 +51,5 @@ type Config struct {
 
 	// With Noisy, election timeouts are drawn; otherwise they follow from server and term.
 	Jitter bool
-	Watch  watch.Selection
+	Watch  facts.Selection
 }

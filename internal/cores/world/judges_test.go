@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/server"
 	"raftsim/raft/statemachine"
@@ -75,7 +75,7 @@ func (b *seedSearch) sameWithFewest(c *scenarios.Case, all *scenarios.Result) {
 			continue
 		}
 		checked[signature] = true
-		few := watch.SelectionFor(signature)
+		few := facts.SelectionFor(signature)
 		res, err := b.runner.Run(c, scenarios.RunOptions{Watch: few, Until: signature, NoDigest: true})
 		if err != nil {
 			b.t.Fatal(err)

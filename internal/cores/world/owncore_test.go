@@ -1,7 +1,7 @@
 package world
 
 import (
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/raft/server"
 	"raftsim/sim"
 )
@@ -12,6 +12,6 @@ type InPlaceOfOwnCore server.NewCore
 
 func (InPlaceOfOwnCore) Step(uint64, sim.Event, []byte, uint64) {}
 
-func (c InPlaceOfOwnCore) AddServer(run watch.Run, _ sim.ProcID, _ watch.Host, _ watch.Disk) {
+func (c InPlaceOfOwnCore) AddServer(run facts.Run, _ sim.ProcID, _ facts.Host, _ facts.Disk) {
 	run.(runView).config.NewCore = server.NewCore(c)
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/sim"
@@ -58,7 +58,7 @@ func TestLeaderWithoutQuorumIsReported(t *testing.T) {
 	}
 	few := unanswered(t, func(c *Config) {
 		withCore(func(c *raft.Config) { c.DisableCheckQuorum = true })(c)
-		c.Watch = watch.SelectionFor("LIVE/quorum-without-answer")
+		c.Watch = facts.SelectionFor("LIVE/quorum-without-answer")
 	}, isolated)
 	if few == nil || few.At != found.At || few.Step != found.Step {
 		t.Errorf("with few watchers: %v, with all: %v", few, found)

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
@@ -143,7 +143,7 @@ func TestEventsAllocateNothingWithoutARecord(t *testing.T) {
 		measure := func(window time.Duration) (allocations, operations float64) {
 			c.Options.Run.Window = window
 			allocations = testing.AllocsPerRun(1, func() {
-				res, err := runner.Run(c, scenarios.RunOptions{Watch: watch.Selection{NoAnswers: true}}) // the search for a legal order allocates
+				res, err := runner.Run(c, scenarios.RunOptions{Watch: facts.Selection{NoAnswers: true}}) // the search for a legal order allocates
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -3,6 +3,7 @@ package world
 import (
 	"raftsim/faults"
 	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/internal/run/stage"
 	"raftsim/raft"
 	"raftsim/raft/server"
@@ -11,7 +12,7 @@ import (
 
 // This file implements the interfaces through which watchers see a run. No method changes the run.
 
-// runView implements watch.Run.
+// runView implements facts.Run.
 type runView struct{ *World }
 
 func (v runView) Now() sim.Time                    { return v.stage.Kernel.Now() }
@@ -44,7 +45,7 @@ func (v runView) PendingMembership() string {
 	return string(v.operator.Describe(sim.Event{}, nil))
 }
 
-// serverView implements watch.Host.
+// serverView implements facts.Host.
 type serverView struct{ *node }
 
 func (v serverView) Up() bool                      { return v.up() }
@@ -119,7 +120,7 @@ func (w *World) newWatcher(v *sim.Vocabulary, c *Config) *watch.Watcher {
 	front := c.Routing.Front
 	front.Mode = c.Routing.Strategy.mode()
 	compacts := c.NewCore == nil || c.Abilities != nil && c.Abilities.Snapshots
-	w.watcher.Reset(runView{w}, watch.Config{
+	w.watcher.Reset(runView{w}, facts.Config{
 		Vocabulary: v, Application: c.Application, Session: w.session, Noisy: c.Noisy, ElectionPurpose: PurposeElection,
 		Abilities: w.abilities, OwnCore: c.NewCore == nil, Limited: compacts && w.abilities.Strict, Compacts: compacts, Raft: c.Raft, Server: c.Server, ChangesOptions: c.ChangeOptions.Num > 0, Costs: c.ApplyCost > 0, ApplyCost: c.ApplyCost, Slowness: c.Slowness, EntryTime: c.EntryTime, LossyLinks: c.losesMost(), DecodeDisks: c.DecodeDisks, Servers: c.Servers, Slots: w.slots(),
 		Strategy: uint8(strategy), Forwards: strategy == StrategyProxy || strategy == StrategyBalancerAny, Front: front, AttemptTimeout: c.Client.AttemptTimeout, Window: c.Window, Liveness: c.Liveness,

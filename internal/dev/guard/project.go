@@ -103,7 +103,7 @@ var layers = []struct {
 	}},
 }
 
-var ofRaft = []string{"raft", "raft/server", "internal/cores/watch"}
+var ofRaft = []string{"raft", "raft/server", "internal/cores/watch", "internal/cores/watch/facts"}
 
 // testTool is above all other floors: only tests may import such a package.
 const testTool = 99
@@ -155,9 +155,16 @@ var table = []room{
 		"internal/run/behaviour", "internal/run/counters", "internal/run/disk", "internal/run/stage",
 	}},
 	{name: "internal/cores/story", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/run/contract", "internal/run/counters"}},
-	// Watchers see hosts through an interface. The world reports events to them.
-	{name: "internal/cores/watch", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/ledger", "internal/cores/story", "internal/run/contract", "internal/run/counters"}},
-	{name: "internal/cores/world", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/ledger", "internal/cores/watch", "internal/run/contract", "internal/run/counters"}},
+	// Watchers see hosts through an interface. The world reports events to package watch, which passes them on. The watchers below it share only the facts.
+	{name: "internal/cores/watch/facts", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/ledger", "internal/cores/story", "internal/run/contract", "internal/run/counters"}},
+	{
+		name: "internal/cores/watch/accounts internal/cores/watch/beliefs internal/cores/watch/disks internal/cores/watch/progress internal/cores/watch/situations", floor: 4, deterministic: true, below: 4,
+		imports: []string{"scenarios/workload", "internal/cores/ledger", "internal/cores/watch/facts", "internal/run/counters"},
+	},
+	{name: "internal/cores/watch/facts/factstest", floor: testTool, below: 5},
+	{name: "internal/cores/watch", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/watch/accounts", "internal/cores/watch/beliefs", "internal/cores/watch/disks", "internal/cores/watch/facts",
+		"internal/cores/watch/progress", "internal/cores/watch/situations", "internal/cores/story", "internal/run/contract", "internal/run/counters"}},
+	{name: "internal/cores/world", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/cores/ledger", "internal/cores/watch", "internal/cores/watch/facts", "internal/run/contract", "internal/run/counters"}},
 
 	// These are two more protocols. Of Raft they use only the clients, the map and the file system.
 	{name: "internal/paxos", floor: 1, deterministic: true, imports: []string{"raft/statemachine"}},

@@ -57,6 +57,7 @@ func TestSplitPackagesStaySmall(t *testing.T) {
 	const mostLines = 6000
 	for _, folder := range []string{
 		"cmd/simrun/cli", "internal/cli",
+		"internal/cores/watch",
 	} {
 		lines := map[string]int{} // by package
 		tree := os.DirFS("../../..")

@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -184,9 +184,9 @@ func (m *measurement) continues(r *scenarios.Runner, until sim.Time, seed uint64
 		}
 		return asked && at >= until
 	})
-	var judges watch.Selection
+	var judges facts.Selection
 	if !c.Options.Run.EarlyEnd { // with fewer judges, the run would go on past its early end
-		judges = watch.SelectionFor(m.signature)
+		judges = facts.SelectionFor(m.signature)
 	}
 	res, err := r.Run(&c, scenarios.RunOptions{Watch: judges, Until: m.signature, Similar: true, Stop: stopper{m.ctx}})
 	if err != nil {

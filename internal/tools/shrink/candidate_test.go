@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
@@ -42,7 +42,7 @@ func BenchmarkCandidate(b *testing.B) {
 		{"requests", "LIN/read-behind-commit"},
 		{"waits", "LIVE/quorum-without-answer"},
 	} {
-		few := watch.SelectionFor(test.rule)
+		few := facts.SelectionFor(test.rule)
 		if !few.NoPromises {
 			few.NoDisks = true // as fewestWatchers chooses for most cases
 		}

@@ -3,7 +3,7 @@ package shrink
 import (
 	"context"
 
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/scenarios"
 )
 
@@ -32,11 +32,11 @@ func Smallest(ctx context.Context, c Config, seed uint64, caseOf func(seed uint6
 		if c.Case, err = caseOf(seed + n); err != nil {
 			continue
 		}
-		fails := func(w watch.Selection) bool {
+		fails := func(w facts.Selection) bool {
 			res, err := runner.Run(c.Case, scenarios.RunOptions{Watch: w, Until: c.Signature, NoDigest: true, Stop: stopper{ctx}})
 			return err == nil && c.counting(res).Identity() == c.Identity
 		}
-		if !fails(watch.SelectionFor(c.Signature)) || !fails(watch.Selection{}) {
+		if !fails(facts.SelectionFor(c.Signature)) || !fails(facts.Selection{}) {
 			continue
 		}
 		found++

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -264,7 +264,7 @@ type search struct {
 	ties       bool // or as many
 	deliveries uint64
 	steps      uint64          // of the original run
-	few        watch.Selection // watchers of the first run of a candidate
+	few        facts.Selection // watchers of the first run of a candidate
 	limits     []serverLimit   // of the scenario; nil until they are needed
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -123,17 +123,17 @@ func (s *search) shows(worker int, c *scenarios.Case) (yes bool) {
 	if c == nil || s.config.Catalogue.Check(c) != nil || s.checksCases && !s.opens(c) {
 		return false
 	}
-	breaks := s.breaks(worker, c, s.few) && (s.few == watch.Selection{} || s.breaks(worker, c, watch.Selection{}))
+	breaks := s.breaks(worker, c, s.few) && (s.few == facts.Selection{} || s.breaks(worker, c, facts.Selection{}))
 	return breaks && (s.config.Accepts == nil || s.config.Accepts(c))
 }
 
 // fewestWatchers returns the watchers that the violation needs. If they do not see it in the run of
 // the best case, it needs all of them.
-func (s *search) fewestWatchers() watch.Selection {
+func (s *search) fewestWatchers() facts.Selection {
 	if s.costly {
-		return watch.Selection{}
+		return facts.Selection{}
 	}
-	few := watch.SelectionFor(s.signature)
+	few := facts.SelectionFor(s.signature)
 	if !few.NoDisks && !few.NoPromises {
 		// Most servers that promise too early do so by their own account, too.
 		reported := few
@@ -144,12 +144,12 @@ func (s *search) fewestWatchers() watch.Selection {
 	if s.breaks(0, s.best, few) {
 		return few
 	}
-	return watch.Selection{}
+	return facts.Selection{}
 }
 
 // breaks reports whether the run of a case breaks the rule, and none before that the original run
 // did not break before it. The run ends there. In a chaotic system, the case gets the counts of that run: see follow.go.
-func (s *search) breaks(worker int, c *scenarios.Case, w watch.Selection) (yes bool) {
+func (s *search) breaks(worker int, c *scenarios.Case, w facts.Selection) (yes bool) {
 	defer func() {
 		if recover() != nil { // of the application or the harness: a case in which they fail shows nothing
 			s.runners[worker].Forget()

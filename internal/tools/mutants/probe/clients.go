@@ -5,7 +5,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/cores/watch"
+	"raftsim/internal/cores/watch/facts"
 	"raftsim/sim"
 )
 
@@ -36,4 +36,4 @@ func seenByClients(v checker.Violation) bool {
 }
 
 // clientsOnly switches off the judges of logs, disks and messages.
-var clientsOnly = watch.Selection{NoLogs: true, NoPromises: true, NoDisks: true, NoRecoveries: true, NoSituations: true, OnlyClients: true}
+var clientsOnly = facts.Selection{NoLogs: true, NoPromises: true, NoDisks: true, NoRecoveries: true, NoSituations: true, OnlyClients: true}
