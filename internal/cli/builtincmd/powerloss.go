@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/checker"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/document"
 	"raftsim/internal/cli/exit"
@@ -74,7 +75,7 @@ func (a *app) powerLoss(o powerloss.Options) error {
 	if failure != nil {
 		a.SetCode(exit.Violation)
 		report.Verdict, report.Signature = scenarios.Violation.String(), "DUR/power-loss-not-survived"
-		report.Violations = []document.Violation{{Property: "DUR", Signature: report.Signature, Detail: failure.Error()}}
+		report.Violations = []document.Violation{{Property: checker.Durability.String(), Signature: report.Signature, Detail: failure.Error()}}
 	}
 	if a.IsJSON() {
 		return a.WriteJSON("powerloss", &report)
