@@ -40,7 +40,7 @@ func (s *System) mayStop(r *clusterfile.Role) bool {
 	return s.stop != nil && (s.stop.Proc == 0 || slices.Contains(s.file.Clients, r) == (s.stop.Proc > stage.ClientBase))
 }
 
-// stoppedWorld is a world whose runs can wait for a debugger. Those of addRemarks cannot.
+// stoppedWorld is a world whose runs can wait for a debugger. Their trials cannot.
 type stoppedWorld struct{ *world }
 
 // Run implements scenarios.World.

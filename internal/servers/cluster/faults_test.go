@@ -148,7 +148,7 @@ func TestKillAndPowerLossDiffer(t *testing.T) {
 	s := systemOf(t, "no-sync")
 	play(t, s, "crash-at n1 #0 = at 1.49s for 100ms").ends(t, "", "")
 	r := play(t, s, "power-at n1 #0 = at 1.49s for 100ms")
-	r.ends(t, "LIN/not-linearizable", alsoOnExt4)
+	r.ends(t, "LIN/not-linearizable", "does not need the disk model posix")
 }
 
 // On ext4, the sync of a file also makes its name durable.

@@ -14,3 +14,5 @@ func TestPOSIXAfterTheStart(t *testing.T) {
 	play(t, systemOf(t, "no-folder-sync"), loss).ends(t, "LIN/not-linearizable", needsPOSIX)
 	play(t, systemOf(t, "no-folder-sync", "#faults", "[disk]\nmodel = 'ext4'"), line, restart, loss).ends(t, "", "")
 }
+
+const needsPOSIX = "needs the disk model posix: with ext4 it does not break this rule"

@@ -97,7 +97,7 @@ func (w *world) addHangs(v *sim.Vocabulary, c contract.Config, o *contract.Outco
 	if w.overLimit || w.debugStop != nil {
 		return nil
 	}
-	trials := stopTrials{world: w, vocabulary: v, config: forFurtherRun(c), calm: map[calmKey]*calmStop{}}
+	trials := stopTrials{world: w, vocabulary: v, config: experiments.ForFurtherRun(c), calm: map[calmKey]*calmStop{}}
 	trials.hasOutage = slices.ContainsFunc(o.Violations, func(v checker.Violation) bool { return v.Property == checker.Liveness })
 	for _, kill := range w.forcedKills[:min(len(w.forcedKills), mostStopTrials)] {
 		found, err := trials.hangOf(kill)

@@ -77,7 +77,7 @@ func (endsWhenFormed) Formed(sim.Time)                 {}
 
 // try follows the case until it ends, at the latest with the grace time of a life. Then all faults end, and goOn has the run.
 func (s *stopTrials) try(c contract.Config, server sim.ProcID, life uint64, goOn func(*stopTrial)) error {
-	renewLimit(c)
+	experiments.RenewLimit(c)
 	c.Until, c.EarlyEnd = "", false
 	w := s.world.changed(difference{livesOn: lifeID{server: server, life: life}})
 	if err := w.begin(s.vocabulary, c); err != nil {
@@ -319,7 +319,7 @@ func (t *stopTrial) outlives(length time.Duration) bool {
 func (t *stopTrial) waitFor(most time.Duration, happened func() bool) {
 	w := t.world
 	t.worked = 0
-	renewLimit(w.config)
+	experiments.RenewLimit(w.config)
 	for end := w.stage.Kernel.Now().Add(most); w.stage.Kernel.Now() < end && !t.isBroken() && (happened == nil || !happened()); {
 		for _, n := range w.nodes {
 			if n != t.node { // no client asks; see limitWork

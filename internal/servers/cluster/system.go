@@ -212,7 +212,7 @@ func (s *System) Counters() []counters.OwnCount {
 
 // NewWorld implements scenarios.Protocol.
 func (s *System) NewWorld() scenarios.World {
-	return stoppedWorld{&world{system: s, file: s.file, model: s.file.Disk, worker: native.NewWorker()}}
+	return stoppedWorld{&world{system: s, file: s.file, model: s.file.Disk, experiments: &s.experiments, worker: native.NewWorker()}}
 }
 
 // findingsOfARule is high, because all panics of a server break one rule, and all promises of a client's judge another.

@@ -25,3 +25,26 @@ func (w *world) setClocks(schedule int64) {
 		n.booted += forward
 	}
 }
+
+// disturbsClock is called before each fault of a clock, and reports whether that takes effect.
+func (n *node) disturbsClock() bool {
+	w := n.world
+	w.hasWrongClock = true
+	if shift := w.trial.Clocks.Shift(); shift > 0 {
+		n.clock.Step(w.stage.Kernel.Now(), int64(shift))
+	}
+	return !w.trial.Clocks.AreTrue()
+}
+
+// steerClock sets a rate for the setup elect, also in a trial. Such a rate only chooses the winner of an election, which true
+// clocks do by chance. Without it, each bug of the elections would seem to need a wrong clock.
+func (n *node) steerClock(ppm int64) {
+	n.world.hasWrongClock = true
+	n.setClockRate(ppm)
+}
+
+func (n *node) setClockRate(ppm int64) {
+	n.clock.SetRate(n.world.stage.Kernel.Now(), ppm)
+	n.world.noteClocks()
+	n.setAlarm()
+}

@@ -1,4 +1,4 @@
-package cluster
+package experiments
 
 // This file finds the hold that a failure needs. A trial repeats the run without some holds, so it equals the run up to the first of
 // them. Trials first find the last round whose holds the failure needs, and then the fewest holds of that round. Both results must also
@@ -12,6 +12,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/run/contract"
+	"raftsim/internal/servers/exits"
 	"raftsim/internal/servers/holds"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/sim"
@@ -20,19 +21,21 @@ import (
 // mostHoldTrials bounds the experiment with one run.
 const mostHoldTrials = 18 + mostPlaceboTrials
 
-// holdTrial says which holds a further run has. All its methods take nil for the run itself.
-type holdTrial struct {
+// HoldTrial says which holds a further run has. All its methods take nil for the run itself.
+type HoldTrial struct {
 	round   uint32    // the earlier rounds have all their holds, and the later ones have none
 	kept    []sim.Key // of that round
 	placebo int
 	until   sim.Time // it ends then
 }
 
-func (t *holdTrial) drops(h nemesis.Hold) bool {
+// Drops reports whether the trial lacks a hold.
+func (t *HoldTrial) Drops(h nemesis.Hold) bool {
 	return t != nil && nemesis.RoundOf(h.Line.Key) >= t.round && !slices.Contains(t.kept, h.Line.Key)
 }
 
-func (t *holdTrial) delayOf(round uint32) time.Duration {
+// DelayOf returns how much later a round begins.
+func (t *HoldTrial) DelayOf(round uint32) time.Duration {
 	if t == nil || round != t.round {
 		return 0
 	}
@@ -41,39 +44,33 @@ func (t *holdTrial) delayOf(round uint32) time.Duration {
 
 // holdSearch makes the trials for one violation.
 type holdSearch struct {
-	world      *world
-	vocabulary *sim.Vocabulary
-	config     contract.Config
-	supervisor *supervised
-	target     shown
-	stepsLeft  int64
-	trials     int
-	isCutShort bool
-	err        error
+	series
+	target Shown
 }
 
-// nameByHolds adds the race to the violations that need a hold. One run seldom has two races, so only its first violation gets trials.
-func (w *world) nameByHolds(v *sim.Vocabulary, c contract.Config, o *contract.Outcome, trials *supervised) error {
-	mayBeRace := func(found shown) bool {
+// NameRace adds the race to the violations that need a hold. One run seldom has two races, so only its first violation gets trials.
+func (r *Run) NameRace() error {
+	o := r.Outcome
+	mayBeRace := func(found Shown) bool {
 		hasCause := found.MissingSync != checker.MissingSync{} || names.NeedsClock(found.Identity())
-		return !hasCause && w.heldBefore(found) != nil
+		return !hasCause && r.heldBefore(found) != nil
 	}
-	all := w.shownIn(o)
+	all := r.Date(o.Violations)
 	first := slices.IndexFunc(all, mayBeRace)
-	if first < 0 || !w.looksForCauses(c) {
+	if first < 0 || !r.looksForCauses() {
 		return nil
 	}
-	key := experimentKey{programs: w.programs, digest: o.Digest, violations: len(o.Violations), isOfHolds: true}
-	e, isKnown := experiments.load(key)
+	key := cacheKey{digest: o.Digest, violations: len(o.Violations), isOfHolds: true}
+	e, isKnown := r.Cache.load(key)
 	if !isKnown {
-		s := &holdSearch{world: w, vocabulary: v, config: forFurtherRun(c), supervisor: trials, target: all[first], stepsLeft: trialSteps}
-		s.config.EarlyEnd, s.config.Expected = false, nil // another violation could end a trial
+		s := &holdSearch{series: r.newSeries("looking for a race", mostHoldTrials, trialSteps), target: all[first]}
+		s.config.Expected = nil
 		e.race, e.alsoOfRace = s.find(all)
 		if s.err != nil {
 			return s.err
 		}
 		e.isCutShort = s.isCutShort
-		experiments.store(key, e)
+		r.Cache.store(key, e)
 	}
 	for i := range o.Violations {
 		found := &o.Violations[i]
@@ -86,8 +83,8 @@ func (w *world) nameByHolds(v *sim.Vocabulary, c contract.Config, o *contract.Ou
 }
 
 // heldBefore returns the first goroutine of each hold before a violation.
-func (w *world) heldBefore(v shown) (all []*holds.Goroutine) {
-	for _, held := range w.holds.Caught() {
+func (r *Run) heldBefore(v Shown) (all []*holds.Goroutine) {
+	for _, held := range r.Held {
 		isFirst := !slices.ContainsFunc(all, func(other *holds.Goroutine) bool { return other.Hold.Line.Key == held.Hold.Line.Key })
 		if isFirst && (held.Since <= v.at || v.until == sim.Never) {
 			all = append(all, held)
@@ -97,8 +94,8 @@ func (w *world) heldBefore(v shown) (all []*holds.Goroutine) {
 }
 
 // find returns the race, and the positions of the violations that go away without it.
-func (s *holdSearch) find(all []shown) (race checker.Race, caused []int) {
-	held := s.world.heldBefore(s.target)
+func (s *holdSearch) find(all []Shown) (race checker.Race, caused []int) {
+	held := s.run.heldBefore(s.target)
 	var without tried
 	var suspects []*holds.Goroutine
 	for len(held) > 0 && (suspects == nil || s.fails(without)) {
@@ -114,12 +111,12 @@ func (s *holdSearch) find(all []shown) (race checker.Race, caused []int) {
 	if !s.isNoChance(needed) {
 		return race, nil
 	}
-	if slices.ContainsFunc(all, func(v shown) bool { return v.at > s.target.until }) {
+	if slices.ContainsFunc(all, func(v Shown) bool { return v.at > s.target.until }) {
 		s.target.until = sim.Never
 		without = s.try(needed[0], nil, 0)
 	}
 	for i, v := range all {
-		mayFollow := v.at >= needed[0].Since && v.Rule != ruleNoExit
+		mayFollow := v.at >= needed[0].Since && v.Rule != exits.RuleNoExit
 		goesAway := mayFollow && without.hasVerdict && !without.has(v) && v.MissingSync == checker.MissingSync{}
 		if goesAway || v.Violation == s.target.Violation {
 			caused = append(caused, i)
@@ -157,40 +154,22 @@ func (s *holdSearch) isNoChance(needed []*holds.Goroutine) bool {
 
 // fails reports whether a trial has the violation. A further run does not look for hangs, but it sees the kill that each begins with.
 func (s *holdSearch) fails(t tried) bool {
-	if s.target.Rule == ruleNoExit {
+	if s.target.Rule == exits.RuleNoExit {
 		return t.outlasted.Has(sim.ProcID(s.target.Node))
 	}
 	return t.has(s.target)
 }
 
-// try makes a trial that keeps only some holds of the round of a goroutine. Beyond the bounds, or after an error, it has no verdict.
+// try makes a trial that keeps only some holds of the round of a goroutine.
 func (s *holdSearch) try(ofRound *holds.Goroutine, kept []*holds.Goroutine, placebo int) tried {
-	if s.err != nil || s.trials == mostHoldTrials || s.stepsLeft <= 0 {
-		return tried{}
-	}
-	if !s.supervisor.next("looking for a race", mostHoldTrials) {
-		s.isCutShort = true
-		return tried{}
-	}
-	s.trials++
-	t := &holdTrial{round: nemesis.RoundOf(ofRound.Hold.Line.Key), placebo: placebo, until: s.target.until}
-	if s.target.Rule == ruleNoExit {
-		t.until = sim.Time(s.target.At).Add(s.world.file.Timeout)
+	t := &HoldTrial{round: nemesis.RoundOf(ofRound.Hold.Line.Key), placebo: placebo, until: s.target.until}
+	if s.target.Rule == exits.RuleNoExit {
+		t.until = sim.Time(s.target.At).Add(s.run.Timeout)
 	}
 	for _, held := range kept {
 		t.kept = append(t.kept, held.Hold.Line.Key)
 	}
-	renewLimit(s.config)
-	further := s.world.changed(difference{holdTrial: t})
-	o, err := further.Run(s.vocabulary, s.config)
-	if errors.As(err, new(*sim.StoppedError)) {
-		s.err = err
-	}
-	if err != nil { // such as a call that the simulator lacks, on a path that the run did not take
-		return tried{}
-	}
-	s.stepsLeft -= int64(o.Steps)
-	return tried{shows: further.shownIn(o), hasVerdict: hasVerdict(o), outlasted: further.outlasted}
+	return s.repeat(Change{Holds: t})
 }
 
 // raceOf names a race after the last of its goroutines to go on. The others have only prepared its act.

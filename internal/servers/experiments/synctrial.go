@@ -1,4 +1,4 @@
-package cluster
+package experiments
 
 // This file has what a trial of missingsync.go changes in a run, and what it learns.
 
@@ -16,8 +16,8 @@ import (
 	"raftsim/sim"
 )
 
-// syncTrial is a further run in which power losses take less.
-type syncTrial struct {
+// SyncTrial is a further run in which power losses take less.
+type SyncTrial struct {
 	border
 	durable   []string   // the names of the calls that survive each power loss
 	losable   []string   // unless it is nil, the calls with other paths survive
@@ -50,60 +50,47 @@ type powerLoss struct {
 	lost   []*files.Call
 }
 
-// callers returns the files.Config.Caller of a machine.
-func (n *node) callers() func() int {
-	t := n.world.trial
-	if t == nil || n.isClient() {
-		return nil
-	}
-	return func() int {
-		if !t.hasStacks || !n.up() {
-			return 0
-		}
-		return t.stacks.Add(n.life.process)
-	}
-}
+// HasStacks reports whether a trial reads the stack of each call. It takes nil for the run itself.
+func (t *SyncTrial) HasStacks() bool { return t != nil && t.hasStacks }
 
-func (n *node) losePower() {
-	t := n.world.trial
-	if t == nil {
-		n.world.counts.powerLossTimes = append(n.world.counts.powerLossTimes, n.world.stage.Kernel.Now())
-		n.EndProcess()
-		return
-	}
+// AddStack returns the number of the stack with which a process makes its current call.
+func (t *SyncTrial) AddStack(p *native.Process) int { return t.stacks.Add(p) }
+
+// LosePower lets a server lose what the trial does not spare. end ends its process. isBorder says that its next start gets the placebo.
+func (t *SyncTrial) LosePower(server sim.ProcID, fs *files.FS, end func(), now sim.Time) (isBorder bool) {
 	number := len(t.losses) + 1
-	lost := n.files.LosePower(n.EndProcess, func(c *files.Call) bool {
+	lost := fs.LosePower(end, func(c *files.Call) bool {
 		isBeyond := t.isKilled || t.loss > 0 && (number > t.loss || number == t.loss && c.Number <= t.upTo)
 		isKept := t.losable != nil && !slices.Contains(t.losable, c.Path)
 		return isBeyond || isKept || t.durable != nil && slices.Contains(t.durable, names.MissingSync(t.diskCall(c)))
 	})
-	t.losses = append(t.losses, powerLoss{at: n.world.stage.Kernel.Now(), server: n.Proc, lost: lost})
-	if number == t.loss {
-		n.takePlacebo()
-	}
-	if number == t.loss && t.placebo > 0 { // these faults count the syncs, so each spared call moves them to another place
-		n.Disk.SpareSyncs()
-	}
+	t.losses = append(t.losses, powerLoss{at: now, server: server, lost: lost})
+	return number == t.loss
 }
 
-// takePlacebo lets the next start of a server go another way, in a placebo trial.
-func (n *node) takePlacebo() {
-	placebo := n.world.trial.placebo
-	n.Downtime += time.Duration(placebo) * placeboDelay
-	n.placebo = uint64(placebo)
-}
-
-// endTrial ends a trial at its time.
-func (w *world) endTrial() {
-	now := w.stage.Kernel.Now()
-	isOver := w.trial != nil && now >= w.trial.until || w.holdTrial != nil && now >= w.holdTrial.until
-	if isOver && !w.closing {
-		w.endedEarly = true
-		w.finish()
+// Kills is called before each change of a file, and reports whether the process dies there. It takes nil for the run itself.
+func (t *SyncTrial) Kills(server sim.ProcID, moment uint64, now sim.Time) bool {
+	if t == nil || t.killAt != (crashPoint{server: server, moment: moment}) {
+		return false
 	}
+	t.killedAt, t.isKilled = now, true
+	return true
 }
 
-func (t *syncTrial) framesOf(stack int) []native.Call {
+// Placebo returns a number for the random numbers of that next start, and its delay. Both are 0 unless it is a placebo trial.
+func (t *SyncTrial) Placebo() (uint64, time.Duration) {
+	return uint64(t.placebo), time.Duration(t.placebo) * placeboDelay
+}
+
+// Again returns the same trial for another run, without its kill. It takes nil for the run itself.
+func (t *SyncTrial) Again() *SyncTrial {
+	if t == nil {
+		return nil
+	}
+	return &SyncTrial{border: t.border, durable: t.durable, losable: t.losable, until: t.until, hasStacks: t.hasStacks}
+}
+
+func (t *SyncTrial) framesOf(stack int) []native.Call {
 	if t.frames == nil {
 		t.frames = map[int][]native.Call{}
 	}
@@ -113,7 +100,7 @@ func (t *syncTrial) framesOf(stack int) []native.Call {
 	return t.frames[stack]
 }
 
-func (t *syncTrial) diskCall(c *files.Call) names.DiskCall {
+func (t *SyncTrial) diskCall(c *files.Call) names.DiskCall {
 	call := names.DiskCall{Verb: string(c.Verb), Path: c.Path}
 	for _, f := range t.framesOf(c.Caller) {
 		call.Frames = append(call.Frames, names.Frame{Package: f.Package, Function: f.Function})
@@ -126,7 +113,7 @@ func (t *syncTrial) diskCall(c *files.Call) names.DiskCall {
 const mostShownCalls = 7
 
 // missingSync describes a call that a power loss has undone.
-func (t *syncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSync {
+func (t *SyncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSync {
 	call := t.diskCall(c)
 	m := checker.MissingSync{Identity: names.MissingSync(call), Call: call.Verb, Path: c.Path, Needs: "file", Node: uint64(loss.server), At: int64(loss.at)}
 	if c.Verb.ChangesName() {
@@ -143,19 +130,22 @@ func (t *syncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSy
 	}
 	first := frames[named[0]]
 	m.Function, m.File, m.Line = first.Name(), path.Base(first.File), first.Line
-	var shown []string
+	var calls []string
 	for _, f := range frames[:min(slices.Max(named)+2, len(frames))] { // the sync can belong to a wrapper, too
-		shown = append(shown, f.String())
+		calls = append(calls, f.String())
 	}
-	if extra := len(shown) - mostShownCalls; extra > 0 {
-		shown = slices.Replace(shown, 1, extra+2, "...")
+	if extra := len(calls) - mostShownCalls; extra > 0 {
+		calls = slices.Replace(calls, 1, extra+2, "...")
 	}
-	m.Stack = strings.Join(nonEmpty(strings.Join(shown, ", called by "), child), ", ")
+	m.Stack = strings.Join(calls, ", called by ")
+	if child != "" {
+		m.Stack += ", " + child
+	}
 	return m
 }
 
 // stackOf returns the stack with a number as a known entry has it.
-func (t *syncTrial) stackOf(number int) names.Stack {
+func (t *SyncTrial) stackOf(number int) names.Stack {
 	var frames []names.Frame
 	for _, f := range t.framesOf(number) {
 		call, isIndirect := t.stacks.Stack(number).CallNumber(f)
@@ -168,7 +158,7 @@ func (t *syncTrial) stackOf(number int) names.Stack {
 }
 
 // addCaller gives a cause the stack with a number, and the other paths to its call: those of the trial, and those in the code.
-func (t *syncTrial) addCaller(c *cause, number int) {
+func (t *SyncTrial) addCaller(c *cause, number int) {
 	own := t.stackOf(number)
 	if own == nil {
 		return
@@ -185,7 +175,7 @@ func (t *syncTrial) addCaller(c *cause, number int) {
 }
 
 // addCallers is addCaller for all lost calls with the name of the cause that lack a sync.
-func (t *syncTrial) addCallers(c *cause) {
+func (t *SyncTrial) addCallers(c *cause) {
 	isSeen := map[int]bool{}
 	for _, loss := range t.losses {
 		for _, call := range loss.lost {

@@ -1,4 +1,4 @@
-package cluster
+package experiments
 
 // Any change can make a rare failure go away. So a suspected cause gets pairs of placebo trials, with and without it, which all go
 // a little differently on purpose. A failure that recurs by chance, however often, passes this test in about 1 % of the cases.

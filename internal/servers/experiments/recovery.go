@@ -1,4 +1,4 @@
-package cluster
+package experiments
 
 // This file tells a bug of the recovery from a missing sync. A sync comes after its call. So if the server also fails when it
 // is killed just before that call, no sync can help.
@@ -17,18 +17,6 @@ import (
 type crashPoint struct {
 	server sim.ProcID
 	moment uint64 // see files.Call.Moment
-}
-
-// diesInTrial is called before each change of a file. It kills the process at the crash point of a trial.
-func (n *node) diesInTrial() bool {
-	t := n.world.trial
-	if t == nil || t.killAt != (crashPoint{server: n.Proc, moment: n.files.Moments()}) {
-		return false
-	}
-	n.Death, n.Downtime = stage.Crashed, n.world.file.Timeout/10
-	t.killedAt, t.isKilled = n.world.stage.Kernel.Now(), true
-	n.takePlacebo()
-	return true
 }
 
 // unrecoverable returns the symptoms that also show if the server is killed before the calls of a cause, and loses nothing
@@ -50,7 +38,7 @@ func (s *syncSearch) unrecoverable(c *cause, until sim.Time) (symptoms []string)
 }
 
 func (s *syncSearch) symptomsOfKill(c *cause, at crashPoint, until sim.Time, placebo int) (symptoms []string) {
-	t := s.try(&syncTrial{border: border{placebo: placebo}, killAt: at, durable: s.durable, until: until})
+	t := s.try(&SyncTrial{border: border{placebo: placebo}, killAt: at, durable: s.durable, until: until})
 	for _, v := range t.shows {
 		if t.isKilled && v.at >= t.killedAt && !c.lossless.has(v) {
 			symptoms = append(symptoms, names.Symptom(v.Violation))

@@ -1,14 +1,14 @@
-package cluster
+package experiments
 
 // This file finds the missing sync behind a failure by experiment. A trial repeats the run, and changes only what power losses
 // take: one spares its oldest lost calls, and later ones take nothing. So it equals the run up to that power loss. Bisection
 // finds the call without which the run fails, and with which it passes.
 //
-// Two rules keep other bugs from that name. The call must lack a sync (shown.lackSyncs). And a trial can pass by luck,
+// Two rules keep other bugs from that name. The call must lack a sync (Shown.lackSyncs). And a trial can pass by luck,
 // because the server goes another way after its restart. So both results must also hold in placebo trials, which go another
 // way on purpose. A later failure of another kind gets the cause only if it also stays in a placebo trial.
 //
-// A further trial tells a bug of the recovery apart (recoverytrial.go). Then all calls with that name become durable, and the search begins again with what the run still shows.
+// A further trial tells a bug of the recovery apart (recovery.go). Then all calls with that name become durable, and the search begins again with what the run still shows.
 //
 // A call gets no blame if its sync had begun or had failed, or if the server had not yet relied on it: a server must survive that loss.
 // The name leaves out lines, and wrappers such as vfs.File.Write, so that it outlasts most edits.
@@ -36,36 +36,29 @@ const (
 	mostSyncTrials = 80
 	// All trials together have so many steps, or so many times those of the run, whichever is more.
 	trialSteps, trialStepsPerStep = 2_000_000, 12
-	// timeoutsOfATrial is how long a trial goes on after the time of a violation during the faults.
-	timeoutsOfATrial = 4
 	// A border counts if so many placebo pairs agree with it, before one less have not.
 	placebosNeeded = 2
 )
 
 // syncSearch makes the trials for one run.
 type syncSearch struct {
-	world      *world
-	vocabulary *sim.Vocabulary
-	config     contract.Config
-	durable    []string // the causes so far
-	supervisor *supervised
-	isCutShort bool // by the supervisor
-	trials     int
-	stepsLeft  int64
-	err        error
+	series
+	durable []string // the causes so far
 }
 
-// shown is a violation of a run or a trial.
-type shown struct {
-	checker.Violation
-	at     sim.Time
-	until  sim.Time        // a trial can show it until then
-	writes []workload.Span // the acknowledged ones that it names
+func (r *Run) newSyncSearch() *syncSearch {
+	steps := max(trialSteps, trialStepsPerStep*int64(r.Outcome.Steps))
+	return &syncSearch{series: r.newSeries("looking for a missing sync", mostSyncTrials, steps)}
+}
+
+func (s *syncSearch) try(t *SyncTrial) tried {
+	t.hasStacks = t.hasStacks || t.durable != nil
+	return s.repeat(Change{Syncs: t})
 }
 
 // lackSyncs says which calls of a power loss can be the cause. If a write of the violation was acknowledged without a sync, a
 // later sync excuses neither its calls nor the earlier ones from their places.
-func (v shown) lackSyncs(lost []*files.Call) []bool {
+func (v Shown) lackSyncs(lost []*files.Call) []bool {
 	lacks, isShown := make([]bool, len(lost)), map[callSite]bool{}
 	for i, c := range slices.Backward(lost) {
 		if slices.ContainsFunc(v.writes, func(w workload.Span) bool { return c.LacksSyncIn(int64(w.Began), int64(w.Ended)) }) {
@@ -87,77 +80,17 @@ func siteOfCall(c *files.Call) callSite {
 	return callSite{caller: c.Caller, verb: c.Verb, path: c.Path}
 }
 
-// tried is the result of a trial.
-type tried struct {
-	*syncTrial
-	shows      []shown
-	hasVerdict bool
-	outlasted  faults.Side // see run
-}
-
-// shownIn dates the violations of the last run.
-func (w *world) shownIn(o *contract.Outcome) (all []shown) {
-	for _, v := range o.Violations {
-		at, isInFaults := w.workload.When(v)
-		s := shown{Violation: v, at: at, until: sim.Never, writes: w.workload.WritesOf(v)}
-		if isInFaults && v.Property != checker.Liveness && v.Property != checker.Bound {
-			s.until = at.Add(timeoutsOfATrial * w.file.Timeout)
-		}
-		all = append(all, s)
-	}
-	return all
-}
-
-// try makes a trial. Beyond the bounds, or after an error, that shows nothing and has no verdict.
-func (s *syncSearch) try(t *syncTrial) tried {
-	if s.err != nil || s.trials >= mostSyncTrials || s.stepsLeft <= 0 {
-		return tried{syncTrial: t}
-	}
-	if !s.supervisor.next("looking for a missing sync", mostSyncTrials) {
-		s.isCutShort = true
-		return tried{syncTrial: t}
-	}
-	renewLimit(s.config)
-	t.hasStacks = t.hasStacks || t.durable != nil
-	further := s.world.changed(difference{trial: t})
-	o, err := further.Run(s.vocabulary, s.config)
-	s.trials++
-	if errors.As(err, new(*sim.StoppedError)) {
-		s.err = err
-	}
-	if err != nil { // such as a call that the simulator lacks, on a path that the run did not take
-		return tried{syncTrial: t}
-	}
-	s.stepsLeft -= int64(o.Steps)
-	return tried{syncTrial: t, shows: further.shownIn(o), hasVerdict: hasVerdict(o)}
-}
-
-func hasVerdict(o *contract.Outcome) bool {
-	return o.CutOff == "" && o.Unfinished == nil && o.Judgement.Inconclusive == 0
-}
-
-// has reports whether a trial fails in the same way. The name of a wrong response or a crash also says what power losses took, so
-// it would change from trial to trial.
-func (t tried) has(v shown) bool {
-	return slices.ContainsFunc(t.shows, func(o shown) bool {
-		if v.Property == checker.Crash {
-			return cmp.Or(o.Bare, o.Identity()) == cmp.Or(v.Bare, v.Identity())
-		}
-		return o.Signature() == v.Signature() && o.Harm.AfterRestart == v.Harm.AfterRestart
-	})
-}
-
 // repeats reports whether a trial has the same violation, about the same operation or server, and not much later.
-func (t tried) repeats(v shown) bool {
-	return slices.ContainsFunc(t.shows, func(o shown) bool {
+func (t tried) repeats(v Shown) bool {
+	return slices.ContainsFunc(t.shows, func(o Shown) bool {
 		hasSameSubject := o.Node == v.Node && o.Against.Operations[0] == v.Against.Operations[0]
 		return o.Identity() == v.Identity() && hasSameSubject && o.at <= v.until
 	})
 }
 
 // newIn returns the first violation of a trial that a trial without any loss lacks, or nil.
-func (t tried) newIn(lossless tried) *shown {
-	if at := slices.IndexFunc(t.shows, func(v shown) bool { return !lossless.has(v) }); at >= 0 {
+func (t tried) newIn(lossless tried) *Shown {
+	if at := slices.IndexFunc(t.shows, func(v Shown) bool { return !lossless.has(v) }); at >= 0 {
 		return &t.shows[at]
 	}
 	return nil
@@ -171,7 +104,7 @@ type suspect struct {
 }
 
 // suspectsBefore returns the lost calls in the order in which trials spare them: those of the newest power loss first.
-func (t *syncTrial) suspectsBefore(v shown) (all []suspect) {
+func (t *SyncTrial) suspectsBefore(v Shown) (all []suspect) {
 	for i, loss := range slices.Backward(t.losses) {
 		lacks := v.lackSyncs(loss.lost)
 		for j, c := range loss.lost {
@@ -194,8 +127,8 @@ func haveSameBlame(a, b suspect) bool {
 // cause is a missing sync that trials have shown.
 type cause struct {
 	checker.MissingSync
-	target   shown // for which the trials were made
-	symptom  shown // of the trial that loses the call
+	target   Shown // for which the trials were made
+	symptom  Shown // of the trial that loses the call
 	lossless tried
 	call     suspect
 
@@ -205,12 +138,12 @@ type cause struct {
 
 // find looks for the cause of a violation. trace is its run with stacks, at least until that violation. mayBeOther says that
 // no loss has caused it, so a later violation is worth a try.
-func (s *syncSearch) find(v shown, trace *syncTrial) (found *cause, mayBeOther bool) {
+func (s *syncSearch) find(v Shown, trace *SyncTrial) (found *cause, mayBeOther bool) {
 	suspects := trace.suspectsBefore(v)
 	if !slices.ContainsFunc(suspects, func(c suspect) bool { return c.lacksSync }) {
 		return nil, true
 	}
-	sparing := func(b border) tried { return s.try(&syncTrial{border: b, durable: s.durable, until: v.until}) }
+	sparing := func(b border) tried { return s.try(&SyncTrial{border: b, durable: s.durable, until: v.until}) }
 	lossless := sparing(border{loss: suspects[len(suspects)-1].loss, upTo: allCalls})
 	if !lossless.hasVerdict || lossless.has(v) {
 		return nil, lossless.hasVerdict
@@ -250,13 +183,13 @@ func (s *syncSearch) find(v shown, trace *syncTrial) (found *cause, mayBeOther b
 }
 
 // findFirst returns the cause of the first violation that a loss has caused, or nil. trace may be nil.
-func (s *syncSearch) findFirst(shows []shown, trace *syncTrial) *cause {
+func (s *syncSearch) findFirst(shows []Shown, trace *SyncTrial) *cause {
 	for _, v := range shows[:min(len(shows), mostTargets)] {
 		if s.lossesBefore(v) == 0 && s.durable == nil {
 			continue
 		}
 		if trace == nil || trace.until < v.at {
-			trace = s.try(&syncTrial{hasStacks: true, durable: s.durable, until: v.at}).syncTrial
+			trace = s.try(&SyncTrial{hasStacks: true, durable: s.durable, until: v.at}).SyncTrial
 		}
 		found, mayBeOther := s.find(v, trace)
 		if found != nil {
@@ -271,12 +204,12 @@ func (s *syncSearch) findFirst(shows []shown, trace *syncTrial) *cause {
 
 // needsLaterLoss reports whether a violation comes from a power loss after its time. That time is too early if the checker of a
 // client names only the operations whose effect was lost.
-func (s *syncSearch) needsLaterLoss(v shown) bool {
+func (s *syncSearch) needsLaterLoss(v Shown) bool {
 	before := s.lossesBefore(v)
-	if before == 0 || before == len(s.world.counts.powerLossTimes) {
+	if before == 0 || before == len(s.run.PowerLosses) {
 		return false
 	}
-	t := s.try(&syncTrial{border: border{loss: before}, durable: s.durable, until: v.until})
+	t := s.try(&SyncTrial{border: border{loss: before}, durable: s.durable, until: v.until})
 	return t.hasVerdict && !t.has(v)
 }
 
@@ -298,11 +231,11 @@ type experiment struct {
 }
 
 // explain gives each violation the first cause without which it goes away.
-func (s *syncSearch) explain(original []shown) (e experiment) {
+func (s *syncSearch) explain(original []Shown) (e experiment) {
 	e.causes = make([]blamed, len(original))
 	rest := tried{shows: original}
 	for len(s.durable) < mostCauses {
-		c := s.findFirst(rest.shows, rest.syncTrial)
+		c := s.findFirst(rest.shows, rest.SyncTrial)
 		if c == nil {
 			break
 		}
@@ -311,7 +244,7 @@ func (s *syncSearch) explain(original []shown) (e experiment) {
 			until = max(until, v.until)
 		}
 		durable := slices.Concat(s.durable, []string{c.Identity})
-		rest = s.try(&syncTrial{durable: durable, until: sim.Never})
+		rest = s.try(&SyncTrial{durable: durable, until: sim.Never})
 		c.unrecoverable = s.unrecoverable(c, until)
 		s.durable = durable
 		rest.addCallers(c)
@@ -332,7 +265,7 @@ func (s *syncSearch) explain(original []shown) (e experiment) {
 			c.blame(&v, names.Symptom(v))
 			e.further = append(e.further, v)
 		}
-		c.target, c.symptom, c.lossless, c.call = shown{}, shown{}, tried{}, suspect{} // the cache must not keep the files of trials
+		c.target, c.symptom, c.lossless, c.call = Shown{}, Shown{}, tried{}, suspect{} // the cache must not keep the files of trials
 	}
 	for _, v := range rest.shows {
 		isListed := false
@@ -348,12 +281,12 @@ func (s *syncSearch) explain(original []shown) (e experiment) {
 
 // isNoChance takes a violation that goes away with a cause. Any change can make a rare one go away, so it must be like those
 // of the cause's trials, or stay in a placebo trial.
-func (s *syncSearch) isNoChance(v shown, c *cause) bool {
-	if (tried{shows: []shown{c.target, c.symptom}}).has(v) {
+func (s *syncSearch) isNoChance(v Shown, c *cause) bool {
+	if (tried{shows: []Shown{c.target, c.symptom}}).has(v) {
 		return true
 	}
 	for placebo := 1; placebo <= placebosNeeded; placebo++ {
-		if t := s.try(&syncTrial{border: border{loss: s.lossesBefore(v), placebo: placebo}, until: v.until}); t.has(v) {
+		if t := s.try(&SyncTrial{border: border{loss: s.lossesBefore(v), placebo: placebo}, until: v.until}); t.has(v) {
 			return true
 		}
 	}
@@ -361,8 +294,8 @@ func (s *syncSearch) isNoChance(v shown, c *cause) bool {
 }
 
 // lossesBefore counts the power losses of the run itself before a violation.
-func (s *syncSearch) lossesBefore(v shown) int {
-	count, _ := slices.BinarySearch(s.world.counts.powerLossTimes, v.at+1)
+func (s *syncSearch) lossesBefore(v Shown) int {
+	count, _ := slices.BinarySearch(s.run.PowerLosses, v.at+1)
 	return count
 }
 
@@ -375,31 +308,25 @@ func ofTrial(v checker.Violation) checker.Violation {
 	return v
 }
 
-// looksForCauses reports whether a failing run gets experiments. The searches for smaller and similar cases follow only the symptom.
-func (w *world) looksForCauses(c contract.Config) bool {
-	isSearch := c.NoCauses || c.NoDigest || c.Until != ""
-	return !isSearch && !w.overLimit && w.debugStop == nil
-}
-
 // addCauses makes the experiment for a failing run.
-func (w *world) addCauses(v *sim.Vocabulary, c contract.Config, o *contract.Outcome, trials *supervised) error {
-	if len(o.Violations) == 0 || o.Counts.PowerLosses == 0 || !w.looksForCauses(c) {
+func (r *Run) addCauses() error {
+	o := r.Outcome
+	if len(o.Violations) == 0 || o.Counts.PowerLosses == 0 || !r.looksForCauses() {
 		return nil
 	}
-	key := experimentKey{programs: w.programs, digest: o.Digest, violations: len(o.Violations)}
-	e, isKnown := experiments.load(key)
+	key := cacheKey{digest: o.Digest, violations: len(o.Violations)}
+	e, isKnown := r.Cache.load(key)
 	if !isKnown {
-		c = forFurtherRun(c)
-		c.EarlyEnd, c.Expected = w.config.EarlyEnd, nil
-		s := &syncSearch{world: w, vocabulary: v, config: c, supervisor: trials, stepsLeft: max(trialSteps, trialStepsPerStep*int64(o.Steps))}
-		e = s.explain(w.shownIn(o))
+		s := r.newSyncSearch()
+		s.config.EarlyEnd, s.config.Expected = r.EndsEarly, nil
+		e = s.explain(r.Date(o.Violations))
 		if s.err != nil {
 			return s.err
 		}
 		if e.isCutShort = s.isCutShort; e.isCutShort { // a cause counts only once all its trials have confirmed it
 			e.causes, e.further = nil, nil
 		}
-		experiments.store(key, e)
+		r.Cache.store(key, e)
 	}
 	for i := range o.Violations {
 		o.Violations[i].Parts.IsCutShort = e.isCutShort
@@ -413,34 +340,3 @@ func (w *world) addCauses(v *sim.Vocabulary, c contract.Config, o *contract.Outc
 	return nil
 }
 
-// experiments saves the trials when a campaign repeats a run: to confirm it, to pin it, and to explain it.
-var experiments experimentCache
-
-type experimentKey struct {
-	programs   *System
-	digest     uint64
-	violations int
-	isOfHolds  bool
-}
-
-type experimentCache struct {
-	mu  sync.Mutex
-	all map[experimentKey]experiment
-}
-
-func (c *experimentCache) load(key experimentKey) (experiment, bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	e, isKnown := c.all[key]
-	return e, isKnown
-}
-
-func (c *experimentCache) store(key experimentKey, e experiment) {
-	const most = 4096
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.all == nil || len(c.all) == most {
-		c.all = map[experimentKey]experiment{}
-	}
-	c.all[key] = e
-}

@@ -1,0 +1,76 @@
+package experiments
+
+// This file tells whether a failure needs a stopped or wrong clock, as that of a correct lease does. A trial repeats the run with
+// true clocks: a suspended machine is only paused, and no clock drifts or jumps. Its placebo trials
+// (placebos.go) move the clocks of these faults by some milliseconds.
+
+import (
+	"errors"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/check/names"
+	"raftsim/internal/run/contract"
+	"raftsim/sim"
+)
+
+const needsClock = ` (this case does not break this rule with true clocks. If the server relies on its clocks, as a lease does, add "clock" and "suspend" to except under [faults], and leave them out of --faults)`
+
+// ClockTrial says what a further run does with the faults of clocks.
+type ClockTrial struct {
+	areTrue bool
+	placebo int // each such fault moves its clock by so many times placeboDelay
+}
+
+// AreTrue reports whether the faults of clocks have no effect.
+func (t ClockTrial) AreTrue() bool { return t.areTrue }
+
+// Shift returns how far each such fault moves its clock in a placebo trial.
+func (t ClockTrial) Shift() time.Duration { return time.Duration(t.placebo) * placeboDelay }
+
+// clockSearch makes the trials for one run.
+type clockSearch struct {
+	series
+	results map[ClockTrial]tried
+}
+
+// nameByClocks renames the violations that need a wrong clock.
+func (r *Run) nameByClocks() error {
+	o := r.Outcome
+	if !r.HadWrongClock || !r.looksForCauses() {
+		return nil
+	}
+	s := &clockSearch{series: r.newSeries("trying true clocks", mostPlaceboTrials+1, math.MaxInt64), results: map[ClockTrial]tried{}}
+	for i := range o.Violations {
+		found := &o.Violations[i]
+		hasCause := found.MissingSync != checker.MissingSync{} || names.IsOfLocks(found.Identity())
+		if hasCause {
+			continue
+		}
+		if s.needsWrongClock(Shown{Violation: *found}) {
+			names.RenameByClock(found)
+			found.Parts.OnCase += needsClock
+			found.Detail += needsClock
+		}
+		found.Parts.IsCutShort = found.Parts.IsCutShort || s.isCutShort
+	}
+	return s.err
+}
+
+func (s *clockSearch) needsWrongClock(v Shown) bool {
+	passesWithout := func(placebo int) bool {
+		t := s.try(ClockTrial{areTrue: true, placebo: placebo})
+		return t.hasVerdict && !t.has(v)
+	}
+	failsWith := func(placebo int) bool { return s.try(ClockTrial{placebo: placebo}).has(v) }
+	return passesWithout(0) && outlastsPlacebos(passesWithout, failsWith)
+}
+
+
+// try makes each trial once.
+func (s *clockSearch) try(t ClockTrial) tried {
+	if _, isKnown := s.results[t]; !isKnown {
+		s.results[t] = s.repeat(Change{Clocks: t})
+	}
+	return s.results[t]
+}
