@@ -14,8 +14,8 @@ import (
 
 	"raftsim/internal/bundle"
 	"raftsim/internal/command/subject"
-	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 )
 
 const bundleHelp = `
@@ -112,7 +112,7 @@ func (s *source) openBundled(r subject.Request, b *bundle.Bundle) (*subject.Subj
 	}
 	switch {
 	case b.Servers != "":
-		if s.bundled, err = cluster.ReadBundle(b); err != nil {
+		if s.bundled, err = programs.ReadBundle(b); err != nil {
 			return nil, err
 		}
 		return s.openCluster(r, s.bundled.Path, m)
@@ -134,7 +134,7 @@ func (s *source) loadBundled(m *remembered) (*clusterfile.File, error) {
 		return nil, err
 	}
 	defaults := remembered{file: "the bundle"}
-	defaults.serverArgs, defaults.others = cluster.TakeFlag(s.bundled.Flags, cluster.FlagServerArg)
+	defaults.serverArgs, defaults.others = programs.TakeFlag(s.bundled.Flags, programs.FlagServerArg)
 	if m.file == "" {
 		*m = defaults
 	}

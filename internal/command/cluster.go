@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/engine/build"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 )
 
@@ -57,7 +58,7 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 	if s.bundled != nil {
 		call.Arguments = s.bundle.Arguments()
 	} else {
-		call.Arguments = []string{cluster.FlagCluster, path}
+		call.Arguments = []string{programs.FlagCluster, path}
 	}
 	call.Arguments = append(append(call.Arguments, c.flags()...), s.cover.arguments()...)
 	setup := clusterSetup{system: c.system, covered: s.cover.profile != ""}
@@ -69,12 +70,12 @@ func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
 	if s.bundled != nil {
 		c.file, err = s.loadBundled(&m)
 	} else {
-		c.file, err = cluster.LoadFile(path)
+		c.file, err = programs.LoadFile(path)
 	}
 	if err != nil {
 		return nil, err
 	}
-	from := cluster.FlagServerArg
+	from := programs.FlagServerArg
 	if s.serverArgs == nil {
 		c.serverArgs, from = m.serverArgs, m.file+": "+from
 	}
@@ -85,9 +86,11 @@ func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
 	if err := m.choose(c.file, s.choices); err != nil {
 		return nil, err
 	}
-	if c.system, err = cluster.NewSystem(c.file, arguments...); err != nil {
+	set, err := programs.New(c.file, arguments...)
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", from, err)
 	}
+	c.system = cluster.NewSystem(set)
 	c.asked = c.system.Flags()
 	if s.bundled != nil {
 		c.system.Use(s.bundled)
@@ -191,7 +194,7 @@ func (c *openedCluster) flags() (words []string) {
 		}
 	}
 	for _, argument := range c.serverArgs {
-		words = append(words, cluster.FlagServerArg+"="+argument)
+		words = append(words, programs.FlagServerArg+"="+argument)
 	}
 	return words
 }
@@ -206,7 +209,7 @@ func (c *openedCluster) rebuild(ctx context.Context, folder func(string) (string
 	if err := old.Compile(ctx); err != nil {
 		return nil, err
 	}
-	return scenarios.NewCatalogue(old.Scenarios()...)
+	return scenarios.NewCatalogue(cluster.NewSystem(old).Scenarios()...)
 }
 
 // goScenarios is a subject.Call.GoScenarios.

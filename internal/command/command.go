@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/gotest"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 )
 
@@ -50,9 +51,9 @@ type source struct {
 	tests    map[string]*gotest.System // compiled for seed files, by their flags
 
 	bundle      *bundle.Flag
-	bundled     *cluster.Bundled // nil unless the command tests the servers of a bundle
-	packedFlags gotest.Flags     // of the command bundle
-	packedPaths []string         // its flag --include
+	bundled     *programs.Bundled // nil unless the command tests the servers of a bundle
+	packedFlags gotest.Flags      // of the command bundle
+	packedPaths []string          // its flag --include
 
 	noSeedFiles bool
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/programs"
 )
 
 // flags are the flags that select and change the servers.
@@ -44,8 +44,8 @@ func bare(flag string) string { return flag[len("--"):] }
 
 func (f *flags) add(root *cobra.Command) {
 	set := root.PersistentFlags()
-	set.StringVar(&f.cluster, bare(cluster.FlagCluster), "", "test the real servers of this cluster.toml: the `file` or its folder")
-	set.StringArrayVar(&f.serverArgs, bare(cluster.FlagServerArg), nil, "give each server this further `argument`; may be repeated")
+	set.StringVar(&f.cluster, bare(programs.FlagCluster), "", "test the real servers of this cluster.toml: the `file` or its folder")
+	set.StringArrayVar(&f.serverArgs, bare(programs.FlagServerArg), nil, "give each server this further `argument`; may be repeated")
 	set.StringArrayVar(&f.settings, bare(clusterfile.FlagSetting), nil, "give a setting of cluster.toml one value in all runs, `NAME=VALUE`; may be repeated")
 	set.StringArrayVar(&f.env, "env", nil, "give Go tests this variable, `NAME=VALUE`, or NAME for its value here, which no file gets; may be repeated")
 	set.StringVar(&f.cover.profile, "cover", "", "report which code of the servers no run reached, and write Go's coverage profile to this `file`")
@@ -68,7 +68,7 @@ func (f *flags) check(cmd *cobra.Command) error {
 	if err := f.readChoices(cmd); err != nil {
 		return err
 	}
-	for _, name := range [...]string{cluster.FlagServerArg, clusterfile.FlagSetting, "--cover", "--cover-packages"} {
+	for _, name := range [...]string{programs.FlagServerArg, clusterfile.FlagSetting, "--cover", "--cover-packages"} {
 		if cmd.Flags().Changed(bare(name)) {
 			f.forCluster = name
 		}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/programs"
 )
 
 const mainFile = "package main\n\nfunc main() {}\n"
@@ -36,7 +36,7 @@ func TestLikeliestServerComesFirst(t *testing.T) {
 func TestInitNamesTheServerOfTheModule(t *testing.T) {
 	enterModule(t, map[string]string{"cmd/node/main.go": mainFile, "cmd/bench/main.go": mainFile, "cmd/node/sim/mine.txt": ""})
 	simrun(t, cli.ExitPass, "init cluster", "with the server ./cmd/node", "--cluster . run calm")
-	must(cluster.LoadFile("."))
+	must(programs.LoadFile("."))
 	text := string(must(os.ReadFile("cluster.toml")))
 	if !strings.Contains(text, "package = \"./cmd/node\" # CHANGE if the server is another one: ./cmd/bench\n") || !strings.Contains(text, `model = "ext4"`) || !isFile("sim/client/main.go") {
 		t.Error(text)

@@ -7,7 +7,7 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/dev/testlevel"
-	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/programs"
 )
 
 func needsPython(t *testing.T) {
@@ -29,7 +29,7 @@ func TestInitWritesPythonForABinary(t *testing.T) {
 	t.Chdir(t.TempDir())
 	simrun(t, cli.ExitUsage, "init cluster --client rust", "must be go or python")
 	simrun(t, cli.ExitPass, "init cluster --client python --binary /bin/sh", "the client sim/client.py")
-	if file := must(cluster.LoadFile(".")); file.Clients[0].Builds[0].Binary == "" || isFile("sim/go.mod") {
+	if file := must(programs.LoadFile(".")); file.Clients[0].Builds[0].Binary == "" || isFile("sim/go.mod") {
 		t.Error(textOf("cluster.toml"))
 	}
 	must(0, os.Remove("cluster.toml"))
@@ -96,7 +96,7 @@ func TestInitKeepsTheLibraryPathOfTheShell(t *testing.T) {
 	simrun(t, cli.ExitUsage, "init cluster --binary ./server", "in your shell")
 	t.Setenv("LD_LIBRARY_PATH", "/private:"+folder+":/unused")
 	simrun(t, cli.ExitPass, "init cluster --binary ./server")
-	if file := must(cluster.LoadFile(".")); file.Roles[0].Builds[0].LibraryPath != folder {
+	if file := must(programs.LoadFile(".")); file.Roles[0].Builds[0].LibraryPath != folder {
 		t.Error(textOf("cluster.toml"))
 	}
 }

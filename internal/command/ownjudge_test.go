@@ -11,6 +11,7 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 )
 
@@ -122,10 +123,8 @@ func TestPassedTrialIsRemembered(t *testing.T) {
 	useJudge("get")
 	command(t, cli.ExitPass, "campaign mixed --seeds 1 --workers 1")
 	isRemembered := func() bool {
-		system, err := cluster.Open("cluster.toml", nil)
-		if err == nil {
-			err = system.Compile(t.Context())
-		}
+		system := cluster.NewSystem(must(programs.Open("cluster.toml", nil)))
+		err := system.Compile(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

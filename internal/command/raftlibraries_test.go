@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 )
 
 func TestInitReadsTheTermsOfRaftLibraries(t *testing.T) {
@@ -33,7 +33,7 @@ func TestInitReadsTheTermsOfRaftLibraries(t *testing.T) {
 			enterModule(t, map[string]string{"cmd/node/main.go": mainFile})
 			must(0, os.WriteFile("go.mod", []byte("module mine\n\nrequire "+c.require+"\n"), 0o644))
 			simrun(t, cli.ExitPass, "init cluster")
-			f := must(cluster.LoadFile("."))
+			f := must(programs.LoadFile("."))
 			text := must(f.TrialPlace().Expand(cmp.Or(f.Servers[0].LeadsTerm, f.Servers[0].LeadsLog)))
 			got, _ := clusterfile.NewPattern(text).Match([]byte(c.line))
 			if (text == "") != (c.line == "") || text != "" && (got.Term != 12 || got.Group != c.group) {

@@ -12,8 +12,8 @@ import (
 
 	"raftsim/internal/command/subject"
 	"raftsim/internal/run/seedflags"
-	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -32,11 +32,11 @@ func readRemembered(r subject.Request) (m remembered, err error) {
 	}
 	m.file = r.SeedFile
 	m.text, err = scenarios.DecodeText(r.SeedFile, r.SeedText)
-	paths, rest := cluster.TakeFlag(seedflags.Read(m.text), cluster.FlagCluster)
+	paths, rest := programs.TakeFlag(seedflags.Read(m.text), programs.FlagCluster)
 	if len(paths) > 0 {
 		m.cluster = filepath.FromSlash(paths[0])
 	}
-	m.serverArgs, m.others = cluster.TakeFlag(rest, cluster.FlagServerArg)
+	m.serverArgs, m.others = programs.TakeFlag(rest, programs.FlagServerArg)
 	return m, err
 }
 

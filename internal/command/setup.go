@@ -7,6 +7,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/engine/cache"
+	"raftsim/internal/servers/advice"
 	"raftsim/internal/servers/cluster"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
@@ -18,11 +19,11 @@ type clusterSetup struct {
 	covered bool // a further run would add to the coverage
 }
 
-func (s clusterSetup) Advice(r *record.Record) []string { return s.system.Advice(r) }
+func (s clusterSetup) Advice(r *record.Record) []string { return advice.On(r, s.system.Set) }
 
 func (clusterSetup) Doubts(res *scenarios.Result) bool {
 	operations := res.Counts.Operations
-	return res.Verdict == scenarios.Violation || operations.Abandoned*cluster.ManyErrors > operations.Completed ||
+	return res.Verdict == scenarios.Violation || operations.Abandoned*advice.ManyErrors > operations.Completed ||
 		res.Exemptions.Has(checker.ExemptOnlyErrors) || res.Evidence.WatchedLeader > res.Evidence.HadLeader
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/programs"
 )
 
 // enterSample enters the files of init cluster. Its runs are short.
@@ -145,7 +146,7 @@ func TestPassedCheckIsRemembered(t *testing.T) {
 	t.Setenv("GOCACHE", tool(t, true, "go", "env", "GOCACHE"))
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	needsCheck := func() bool {
-		system := must(cluster.NewSystem(must(cluster.LoadFile("."))))
+		system := cluster.NewSystem(must(programs.Open(".", nil)))
 		must(0, system.Compile(t.Context()))
 		return clusterSetup{system: system}.NeedsCheck()
 	}

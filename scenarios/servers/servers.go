@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 )
 
@@ -18,18 +19,18 @@ import (
 //
 // It returns an error for a wrong file or flag, for a program that does not compile, and on other platforms than linux/amd64 and linux/arm64.
 func Scenarios(ctx context.Context, path string, flags ...string) ([]scenarios.Scenario, error) {
-	system, err := cluster.Open(path, flags)
+	set, err := programs.Open(path, flags)
 	if err != nil {
 		return nil, err
 	}
-	if err := system.Compile(ctx); err != nil {
+	if err := set.Compile(ctx); err != nil {
 		return nil, err
 	}
-	inputs, err := system.Inputs(ctx)
+	inputs, err := set.Inputs(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return system.Scenarios(), tellTestCache(inputs)
+	return cluster.NewSystem(set).Scenarios(), tellTestCache(inputs)
 }
 
 // tellTestCache makes go test run a test again when one of these files changes. Otherwise it would repeat "ok

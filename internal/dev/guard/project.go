@@ -261,6 +261,17 @@ var table = []room{
 	}},
 	{name: "internal/servers/children", floor: 6, below: 5, imports: []string{"internal/crash/dump", "internal/engine/native", "internal/servers/journal", "internal/servers/nemesis"}},
 	{name: "internal/servers/defects", floor: 6, imports: []string{"checker", "internal/check/names", "internal/engine/build", "internal/engine/program"}},
+	{name: "internal/servers/experiments", floor: 6, below: 5, imports: []string{
+		"internal/engine/linux/files", "internal/engine/native", "internal/servers/exits", "internal/servers/holds", "internal/servers/nemesis", "internal/servers/workload",
+	}},
+	{name: "internal/servers/programs", floor: 6, below: 6, imports: []string{
+		"internal/bundle", "internal/servers/clusterfile", "internal/servers/defects", "internal/servers/grpcclient", "internal/servers/nemesis", "internal/servers/requests",
+		"internal/servers/workload",
+	}},
+	{name: "internal/servers/scope", floor: 6, below: 6, imports: []string{
+		"internal/servers/clusterfile", "internal/servers/exits", "internal/servers/programs", "internal/servers/requests", "internal/servers/setups", "internal/servers/workload",
+	}},
+	{name: "internal/servers/advice", floor: 6, below: 6, imports: []string{"internal/servers/clusterfile", "internal/servers/exits", "internal/servers/programs"}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{"internal/servers/...", "internal/crash/...", "internal/bundle", "internal/store/plaindata"}},
 	{name: "internal/gotest", floor: 6, below: 6, imports: []string{"internal/crash/...", "internal/bundle"}},
 
@@ -275,7 +286,7 @@ var table = []room{
 	{name: "cmd/simrun/cli", floor: 12, below: 12},
 	{name: "cmd/simrun", floor: 12, below: 7, imports: []string{"cmd/simrun/cli", "internal/command"}},
 	{name: "internal/command internal/dev/knownbugs", floor: 12, below: 7, imports: []string{"cmd/simrun/cli"}},
-	{name: "scenarios/servers", floor: 12, imports: []string{"scenarios", "internal/servers/cluster"}},
+	{name: "scenarios/servers", floor: 12, imports: []string{"scenarios", "internal/servers/cluster", "internal/servers/programs"}},
 	// The example of docs/raft/your-own-raft.md is copied out of this module.
 	{name: "scenarios/naive", floor: 12, imports: []string{"raft", "raft/server", "scenarios", "cmd/simrun/cli"}},
 

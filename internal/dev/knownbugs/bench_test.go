@@ -9,8 +9,8 @@ import (
 
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/engine/native"
-	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )
@@ -70,10 +70,10 @@ func TestEachMistakeOfAnApplicationDoesHarm(t *testing.T) {
 	for _, s := range must(selectSuites([]string{"hkv", "ekv"})) {
 		for _, bug := range s.bugs[1:testlevel.Size(2, len(s.bugs))] {
 			name := filepath.Join(benchData, "cases", s.name, bug+".seed")
-			files, flags := cluster.TakeFlag(flagsIn(name), cluster.FlagCluster)
-			args, _ := cluster.TakeFlag(flags, cluster.FlagServerArg)
+			files, flags := programs.TakeFlag(flagsIn(name), programs.FlagCluster)
+			args, _ := programs.TakeFlag(flags, programs.FlagServerArg)
 			verdictWith := func(args []string) scenarios.Verdict {
-				server := must(buildSubject(t.Context(), must(cluster.LoadFile(files[0])), args...))
+				server := must(buildSubject(t.Context(), must(programs.LoadFile(files[0])), args...))
 				return must(server.run(must(campaign.Read(server.catalogue, name)).Case, scenarios.RunOptions{NoRemarks: true})).result.Verdict
 			}
 			with := verdictWith(args)
@@ -88,7 +88,7 @@ func TestEachMistakeOfAnApplicationDoesHarm(t *testing.T) {
 func TestLibraryFixPreventsAStaleRead(t *testing.T) {
 	enterRoot(t)
 	s, name := must(selectSuites([]string{"hkv"}))[0], filepath.Join(benchData, "cases", "hkv", "H3.seed")
-	released := newCaseRunner(t, must(cluster.LoadFile(s.fileOf(noBug))))(name, noBug)
+	released := newCaseRunner(t, must(programs.LoadFile(s.fileOf(noBug))))(name, noBug)
 	if len(released.Violations) == 0 || !strings.HasPrefix(released.Violations[0].Identity(), "LIN/not-linearizable") {
 		t.Errorf("without the fix: %v %v, want a stale read", released.Verdict, released.Violations)
 	}

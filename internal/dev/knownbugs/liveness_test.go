@@ -10,8 +10,8 @@ import (
 
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/kind"
-	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 )
@@ -50,7 +50,7 @@ func (s *server) dropsEntries() bool {
 
 // variantOfClassic builds the classic server with further mistakes, and with correct ways that look like them.
 func variantOfClassic(t *testing.T, folder, variant string, change func(*clusterfile.Role)) *subject {
-	file := must(cluster.LoadFile(filepath.Join(folder, "cluster.toml")))
+	file := must(programs.LoadFile(filepath.Join(folder, "cluster.toml")))
 	if change != nil {
 		change(file.Servers[0])
 	}

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )
@@ -16,7 +16,7 @@ func TestReleasedCasesKeepTheirSteps(t *testing.T) {
 	server := must(buildSubject(t.Context(), must(allSuites()[0].load(t.Context(), noBug))))
 	// In runtime 1, an edit of the server changes its random numbers. So that case has its own copy of the server: do not edit it.
 	inRuntime1 := filepath.Join(benchData, "57fe1b96", "runtime-1")
-	frozen := must(buildSubject(t.Context(), must(cluster.LoadFile(filepath.Join(inRuntime1, "cluster.toml")))))
+	frozen := must(buildSubject(t.Context(), must(programs.LoadFile(filepath.Join(inRuntime1, "cluster.toml")))))
 	var names []string
 	for _, commit := range []string{"57fe1b96", "a7cda2a8", "a2c235d3", "6242ed6b", "5651c884", "6f751d4e"} {
 		cases := must(filepath.Glob(filepath.Join(benchData, commit, "*.seed")))

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"raftsim/internal/run/kind"
-	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 )
@@ -207,7 +207,7 @@ func TestFigure8OfTheManual(t *testing.T) {
 // The server of the second kind logs that it leads at each start.
 func TestSetupIgnoresTheLeaderOfAnotherRaftCluster(t *testing.T) {
 	enterRoot(t)
-	server := must(buildSubject(t.Context(), must(cluster.LoadFile(filepath.Join(benchData, "classic", "two-kinds.toml")))))
+	server := must(buildSubject(t.Context(), must(programs.LoadFile(filepath.Join(benchData, "classic", "two-kinds.toml")))))
 	r := runWritten(t, server, "cluster.nodes = 4\nrun.window = '5s'", "ask-old-leader #1 = at 1s k0 times 1\ncrash-at n4 #0 = at 1010ms for 20ms")
 	if r.Verdict != scenarios.Pass || r.Evidence.SetupsCompleted.Of("ask-old-leader") != 1 {
 		t.Errorf("%v %v, with the setups %v", r.Verdict, r.Violations, r.Evidence.SetupsCompleted)

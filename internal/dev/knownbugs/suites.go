@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 )
 
@@ -114,7 +115,7 @@ func (s suite) fileOf(bug string) string {
 }
 
 func (s suite) load(ctx context.Context, bug string) (*clusterfile.File, error) {
-	file, err := cluster.LoadFile(s.fileOf(bug))
+	file, err := programs.LoadFile(s.fileOf(bug))
 	if err != nil || !s.hasDefects {
 		return file, err
 	}
@@ -131,10 +132,11 @@ func (s suite) load(ctx context.Context, bug string) (*clusterfile.File, error) 
 }
 
 func buildSubject(ctx context.Context, file *clusterfile.File, serverArgs ...string) (*subject, error) {
-	system, err := cluster.NewSystem(file, serverArgs...)
+	set, err := programs.New(file, serverArgs...)
 	if err != nil {
 		return nil, err
 	}
+	system := cluster.NewSystem(set)
 	if err := system.Compile(ctx); err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
@@ -87,7 +88,7 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 		flags = flagsIn(filepath.Join(t.system.dir, *seedFile))
 	}
 	if t.version != "" {
-		_, flags = cluster.TakeFlag(flags, cluster.FlagServerArg) // the target has its own
+		_, flags = programs.TakeFlag(flags, programs.FlagServerArg) // the target has its own
 		flags = append(flags, clusterfile.FlagVersion+"="+t.version)
 	}
 	for i := 0; i < len(t.flags); i++ {
@@ -99,12 +100,13 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 		flags = append(flags, flag)
 	}
 	file := clusterfile.FileName
-	others, flags := cluster.TakeFlag(flags, cluster.FlagCluster)
+	others, flags := programs.TakeFlag(flags, programs.FlagCluster)
 	if len(others) > 0 {
 		file = filepath.Base(others[0])
 	}
 	file = filepath.Join(t.system.dir, file)
-	system, err := cluster.Open(file, flags)
+	set, err := programs.Open(file, flags)
+	system := cluster.NewSystem(set)
 	if err == nil && compile {
 		if seedFile != nil {
 			system.PreferRuntimeOf(textIn(filepath.Join(t.system.dir, *seedFile)))

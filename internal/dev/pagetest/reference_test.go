@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"raftsim/internal/run/behaviour"
-	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/programs"
 )
 
 // Other tests run the code of the page: the starter of docs/servers/real-servers.md, and an example of package simclient.
@@ -88,7 +88,7 @@ func TestListingsOfTheClusterFile(t *testing.T) {
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := cluster.LoadFile(file); err != nil {
+		if _, err := programs.LoadFile(file); err != nil {
 			t.Errorf("%v\n%s", err, content)
 		}
 	}

@@ -7,17 +7,18 @@ import (
 	"testing"
 
 	"raftsim/internal/run/behaviour"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 )
 
 // uncompiled returns a system that reads and writes seed files, and makes no runs.
 func uncompiled(t *testing.T) *System {
 	t.Helper()
-	s, err := Open("../../../scenarios/hosted/examples/hashicorp/http.toml", nil)
+	set, err := programs.Open("../../../scenarios/hosted/examples/hashicorp/http.toml", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return s
+	return NewSystem(set)
 }
 
 func TestNewSeedFileHasOneLineForItsBehaviour(t *testing.T) {
@@ -57,8 +58,8 @@ func TestProgramsFollowTheParsedSeedFile(t *testing.T) {
 		"run = { runtime = 1, behaviour = 3 }": true,
 	} {
 		s.PreferRuntimeOf(fmt.Sprintf(file, keys))
-		if s.runtime1 != want {
-			t.Errorf("%q gives runtime 1: %t, want %t", keys, s.runtime1, want)
+		if s.HasRuntime1() != want {
+			t.Errorf("%q gives runtime 1: %t, want %t", keys, s.HasRuntime1(), want)
 		}
 	}
 	_, err := catalogueOf(t, s).ParseSeedFile("a.seed", fmt.Appendf(nil, file, fmt.Sprint("run.behaviour = ", behaviour.Newest+1)))

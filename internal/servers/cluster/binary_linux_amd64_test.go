@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -26,11 +27,11 @@ func serverInC(t *testing.T, replace ...string) *System {
 	}
 	name := filepath.Join(dir, clusterfile.FileName)
 	text, _ := os.ReadFile(name)
-	f, err := clusterfile.Parse(name, []byte(strings.NewReplacer(replace...).Replace(string(text))), faultsOfFiles())
+	f, err := clusterfile.Parse(name, []byte(strings.NewReplacer(replace...).Replace(string(text))), programs.Faults())
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &System{file: f}
+	s := systemFor(f)
 	if err := s.Compile(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +55,7 @@ func TestBinaryLosesWritesOnlyWithoutSyncs(t *testing.T) {
 func TestBinaryNamesTheFilesThatItLacks(t *testing.T) {
 	const want = `to include: "share"`
 	s := serverInC(t, `["share"]`, "[]")
-	if advice := strings.Join(s.Advice(play(t, s).record), "\n"); !strings.Contains(advice, want) {
+	if advice := strings.Join(adviceOn(t, s), "\n"); !strings.Contains(advice, want) {
 		t.Errorf("for a server: %s", advice)
 	}
 	if _, err := tryRun(t, serverInC(t, `"share", `, "")); err == nil || !strings.Contains(err.Error(), want) {

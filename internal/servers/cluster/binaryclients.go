@@ -9,8 +9,8 @@ import (
 // errorOfClient explains the end of a client that is a binary.
 func (n *node) errorOfClient(exit native.Exit) error {
 	text := n.life.watch.ExplainClient(exit)
-	programs := n.world.programs
-	if advice := programs.includeAdvice(programs.binaries[n.role]...); advice != "" {
+	built := n.world.programs
+	if advice := built.IncludeAdvice(built.Of(n.role)...); advice != "" {
 		text += "\n" + advice
 	}
 	return errors.New(text)

@@ -1,13 +1,11 @@
 package cluster
 
 import (
-	"context"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/nemesis"
-	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
 	"raftsim/sim"
 )
@@ -38,7 +36,7 @@ func (w *world) bulkConfig() workload.BulkConfig {
 func (w *world) beginBulk(v sim.Value) {
 	w.openBudget(v)
 	wanted := w.workload.Bulk.Begin(workload.BulkLine{Writes: v.N, Over: time.Duration(v.For)})
-	if w.programs.bulkBinary != nil {
+	if w.programs.ForBulkWrites() != nil {
 		wanted = min(wanted, workload.FewBulkClients+1)
 	}
 	like, checked := w.node(w.file.Plan.BulkProgram()), len(w.stage.Clients)
@@ -56,21 +54,9 @@ func (w *world) beginBulk(v sim.Value) {
 	w.startWaiting()
 }
 
-// compileBulk builds the program that stands for all further bulk clients with requests.
-func (s *System) compileBulk(ctx context.Context) (err error) {
-	r := s.file.RoleOf(workload.FirstBulkClient, 0)
-	if r.Requests == nil || r.Requests.GRPC || s.runtime1 {
-		return nil
-	}
-	source := r.Builds[0]
-	source.Package, source.Tags = "./"+requests.BulkProgram, []string{requests.BulkProgram}
-	s.bulkBinary, err = s.compile(ctx, r.Name+" for bulk writes", source)
-	return err
-}
-
 // hasAllBulkClients reports whether the machine runs that program.
 func (n *node) hasAllBulkClients() bool {
-	return n.world.programs.bulkBinary != nil && n.Proc == workload.FirstBulkClient+workload.FewBulkClients
+	return n.world.programs.ForBulkWrites() != nil && n.Proc == workload.FirstBulkClient+workload.FewBulkClients
 }
 
 // turnFrom returns the first time at which a process may get a turn. In a burst, each turn waits a little and then takes many

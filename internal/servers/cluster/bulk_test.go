@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/servers/workload"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
@@ -43,8 +44,8 @@ ready = { port = 8000 }
 [[client]]
 http = 8000
 missing = [404]
-`+rest), faultsOfFiles())
-	s := &System{serverArgs: arguments, file: f}
+`+rest), programs.Faults())
+	s := systemFor(f, arguments...)
 	if err == nil {
 		err = s.Compile(t.Context())
 	}
@@ -90,8 +91,9 @@ func TestARefusedBulkWriteMustHaveNoEffect(t *testing.T) {
 
 func TestEachBulkClientCanBeAProcess(t *testing.T) {
 	s := compactor(t, keyRequests, "-quirk=forgets-last")
-	s.bulkBinary = nil
-	playFor(t, s, 5*time.Second, manyWrites, lateRestart).ends(t, "LIN/not-linearizable", "get w")
+	withoutBulk := systemFor(s.File, s.ServerArgs...)
+	withoutBulk.Adopt(binariesOf(s), nil)
+	playFor(t, withoutBulk, 5*time.Second, manyWrites, lateRestart).ends(t, "LIN/not-linearizable", "get w")
 }
 
 func TestAServerWithFewKeysGetsNoBulkWrites(t *testing.T) {
@@ -142,7 +144,7 @@ func TestALineThatFallsShortIsNamed(t *testing.T) {
 func TestRefusedBulkWritesAreNoFix(t *testing.T) {
 	const keys = keyRequests + "[snapshots]\nbulk_writes = 100\nbulk_bytes = 2000\ntime_jump = '0s'"
 	s := compactor(t, keys, "-quirk=forgets-last", "-bytes=100000")
-	c, res := recordedRun(t, s, nemesis.FirstLongHistory(s.file))
+	c, res := recordedRun(t, s, nemesis.FirstLongHistory(s.File))
 	if len(res.Violations) == 0 || len(res.Violations[0].Detail) > 1000 {
 		t.Fatalf("want a violation with a short text, got %v", res.Violations)
 	}
@@ -213,7 +215,7 @@ func TestSeedsCrashAtTheWriteOfASlowTimer(t *testing.T) {
 
 func TestALongHistoryIsFoundAndShrunk(t *testing.T) {
 	s := compactor(t, keyRequests+"[snapshots]\nbulk_writes = 1500\ntime_jump = '0s'", "-quirk=forgets-last")
-	c, res := recordedRun(t, s, nemesis.FirstLongHistory(s.file))
+	c, res := recordedRun(t, s, nemesis.FirstLongHistory(s.File))
 	small, err := shrink.Do(t.Context(), shrink.Config{Catalogue: catalogueOf(t, s), Case: c, Signature: res.Signature, Workers: 1, Runs: 15})
 	if err != nil || !small.After.Readable() {
 		t.Errorf("shrink leaves %+v; error: %v", small, err)
@@ -222,7 +224,7 @@ func TestALongHistoryIsFoundAndShrunk(t *testing.T) {
 
 func TestTheFaultsOutlastASlowSnapshot(t *testing.T) {
 	s := compactor(t, keyRequests+"[snapshots]\nbulk_writes = 2500\ntime_jump = '0s'", "-quirk=blocks-and-forgets")
-	if _, res := recordedRun(t, s, nemesis.FirstLongHistory(s.file)); res.Signature != "LIN/not-linearizable" {
+	if _, res := recordedRun(t, s, nemesis.FirstLongHistory(s.File)); res.Signature != "LIN/not-linearizable" {
 		t.Errorf("no restart shows the loss: %v", res.Violations)
 	}
 }
@@ -232,25 +234,25 @@ func TestCrashesMeetTheSnapshotsOfOneServer(t *testing.T) {
 		return slices.ContainsFunc(evidence.Judge(&res.Evidence).Thin, func(g evidence.Gap) bool { return g.Name == "no-crash-in-snapshot" })
 	}
 	s := compactor(t, keyRequests+"[snapshots]\nbulk_writes = 2500")
-	if _, res := recordedRun(t, s, nemesis.FirstLongHistory(s.file)); res.Signature != "" || res.Evidence.Snapshots.Crashes.Of("kill") == 0 || hasGap(res) {
+	if _, res := recordedRun(t, s, nemesis.FirstLongHistory(s.File)); res.Signature != "" || res.Evidence.Snapshots.Crashes.Of("kill") == 0 || hasGap(res) {
 		t.Errorf("got %v, and %+v", res.Violations, res.Evidence.Snapshots)
 	}
-	s.file.Survives = []string{"kill", "pause"}
-	if _, res := recordedRun(t, s, nemesis.FirstLongHistory(s.file)); !hasGap(res) {
+	s.File.Survives = []string{"kill", "pause"}
+	if _, res := recordedRun(t, s, nemesis.FirstLongHistory(s.File)); !hasGap(res) {
 		t.Errorf("without the fault aimed: %+v", res.Evidence.Snapshots)
 	}
 }
 
 func TestANewLogFileIsNoSnapshot(t *testing.T) {
 	s := compactor(t, keyRequests+"[snapshots]\nbulk_writes = 1000\ntime_jump = '0s'", "-quirk=only-rotates")
-	if _, res := recordedRun(t, s, nemesis.FirstLongHistory(s.file)); res.Evidence.Snapshots.Crashes.Sum() > 0 {
+	if _, res := recordedRun(t, s, nemesis.FirstLongHistory(s.File)); res.Evidence.Snapshots.Crashes.Sum() > 0 {
 		t.Errorf("got %+v", res.Evidence.Snapshots)
 	}
 }
 
 func TestASnapshotAtSIGTERMOwesACrash(t *testing.T) {
 	s := compactor(t, keyRequests+"[snapshots]\nbulk_writes = 0\ntime_jump = '0s'", "-quirk=snapshot-at-sigterm")
-	s.file.Survives = []string{"kill", "sigterm"}
+	s.File.Survives = []string{"kill", "sigterm"}
 	var all evidence.Counts
 	for seed := range uint64(4) {
 		_, res := recordedRun(t, s, seed)
@@ -326,7 +328,7 @@ func TestOnlyBulkWritesRenewTheLimitOfRealTime(t *testing.T) {
 
 func TestSeedsResetAForwardedWrite(t *testing.T) {
 	s := compiledFrom(t, "../../dev/knownbugs/testdata/hkv")
-	s.serverArgs = []string{"-bug=retry"}
+	s.ServerArgs = []string{"-bug=retry"}
 	for seed := uint64(1); seed <= 300; seed++ {
 		if !strings.HasPrefix(s.Profile(seed), "forwards") {
 			continue
@@ -344,7 +346,7 @@ func BenchmarkBulkWrites(b *testing.B) {
 		b.Run(fmt.Sprint(writes), func(b *testing.B) {
 			s := compactor(b, fmt.Sprint(keyRequests, "[snapshots]\nbulk_writes = ", writes), "-bytes=150000")
 			cat, _ := scenarios.NewCatalogue(s.Scenarios()...)
-			c, _ := cat.Case("mixed", nemesis.FirstLongHistory(s.file))
+			c, _ := cat.Case("mixed", nemesis.FirstLongHistory(s.File))
 			runner := scenarios.NewRunner(cat)
 			for b.Loop() {
 				if res, err := runner.Run(c, scenarios.RunOptions{}); err != nil || res.Verdict != scenarios.Pass {

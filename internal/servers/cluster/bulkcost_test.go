@@ -43,7 +43,7 @@ func TestAllBurstsOfARunShareOneLimit(t *testing.T) {
 
 func TestASeedOfASlowServerPassesAndNamesItsCut(t *testing.T) {
 	s := compactor(t, keyRequests, "-quirk=slow")
-	_, res := recordedRun(t, s, nemesis.FirstLongHistory(s.file))
+	_, res := recordedRun(t, s, nemesis.FirstLongHistory(s.File))
 	if gaps := fmt.Sprint(evidence.Judge(&res.Evidence).Off); res.Verdict != scenarios.Pass || !strings.Contains(gaps, "takes too much work") {
 		t.Errorf("%v, with the gaps %s", res.Verdict, gaps)
 	}

@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/exits"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 )
 
@@ -47,11 +48,11 @@ func serverWithChildren(t *testing.T) func(mode, keys, faults string) *System {
 		t.Fatal(err)
 	}
 	return func(mode, keys, faults string) *System {
-		f, err := clusterfile.Parse(filepath.Join(dir, clusterfile.FileName), fmt.Appendf(nil, withChildren, mode, keys, faults), faultsOfFiles())
+		f, err := clusterfile.Parse(filepath.Join(dir, clusterfile.FileName), fmt.Appendf(nil, withChildren, mode, keys, faults), programs.Faults())
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := &System{file: f}
+		s := systemFor(f)
 		if err := s.Compile(t.Context()); err != nil {
 			t.Fatal(err)
 		}

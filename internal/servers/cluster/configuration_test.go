@@ -7,6 +7,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/programs"
 	"raftsim/network"
 	"raftsim/sim"
 )
@@ -36,7 +37,7 @@ func configured(t *testing.T, change string) *System {
 	table, line, _ := strings.Cut(change, ": ")
 	f := mustParse(t, strings.Replace(plainFile, "#"+table+"\n", line+"\n", 1))
 	var args []string
-	if argument, ok := strings.CutPrefix(change, FlagServerArg+"="); ok {
+	if argument, ok := strings.CutPrefix(change, programs.FlagServerArg+"="); ok {
 		args = []string{argument}
 	} else if strings.HasPrefix(change, "--") {
 		choices, err := f.ParseChoices([]string{change})
@@ -44,7 +45,7 @@ func configured(t *testing.T, change string) *System {
 			t.Fatal("wrong flag", change)
 		}
 	}
-	return &System{file: f, serverArgs: args}
+	return systemFor(f, args...)
 }
 
 func TestEachKeyAndFlagChangesTheConfiguration(t *testing.T) {
@@ -70,11 +71,11 @@ func TestEachKeyAndFlagChangesTheConfiguration(t *testing.T) {
 
 func TestTheFormOfAFileIsNotItsConfiguration(t *testing.T) {
 	text := "# A comment moves all lines.\n" + strings.NewReplacer("get = 1, put = 1", "put = 1, get = 1", "min = 1, max = 9", "max = 9, min = 1").Replace(plainFile)
-	f, err := clusterfile.Parse("another/folder/other.toml", []byte(text), faultsOfFiles())
+	f, err := clusterfile.Parse("another/folder/other.toml", []byte(text), programs.Faults())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if (&System{file: f}).Configuration() != configured(t, "").Configuration() {
+	if systemFor(f).Configuration() != configured(t, "").Configuration() {
 		t.Error("comments, the order of keys or the folder change the configuration")
 	}
 }
@@ -92,7 +93,7 @@ func TestPermittedFaults(t *testing.T) {
 
 func TestOnlyAFixChangesThePrograms(t *testing.T) {
 	programs := func(old, with string) string {
-		return (&System{file: mustParse(t, strings.Replace(sample(t), old, with, 1))}).Programs()
+		return systemFor(mustParse(t, strings.Replace(sample(t), old, with, 1))).Programs()
 	}
 	first := programs("", "")
 	if programs("may_exit = true", "may_exit = false") != first || programs("--cache=", "--size=") == first {

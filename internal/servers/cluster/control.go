@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/servers/workload"
 	"raftsim/internal/store/plaindata"
 	"raftsim/scenarios"
@@ -28,7 +29,7 @@ type control struct {
 // ControlCase returns the case of the control.
 func (s *System) ControlCase() *scenarios.Case {
 	const pausesOfClients = 8 // so that each client writes after the moment to which the disks go back
-	f := s.file
+	f := s.File
 	c := nemesis.ControlCase(f, 1)
 	c.Scenario, c.Seed = "calm", 1
 	c.Options.Workload.Application = s.Name()
@@ -42,7 +43,7 @@ func (s *System) ControlCase() *scenarios.Case {
 // ControlResult returns the result of ControlCase, before known violations are accepted. It calls run unless the cache has
 // that result. The cache keeps only a loss that the checkers have noticed, because a slow machine can cause other results.
 func (s *System) ControlResult(run func() (*scenarios.Result, error)) (*scenarios.Result, error) {
-	entry := entryOf[[]byte](s, "control") // a result has unexported fields, which only package plaindata keeps
+	entry := programs.EntryOf[[]byte](s.Set, "control") // a result has unexported fields, which only package plaindata keeps
 	if earlier := entry.Load(); earlier != nil {
 		return plaindata.Decode[scenarios.Result](*earlier)
 	}

@@ -18,7 +18,7 @@ import (
 func twoFiles(t *testing.T, count, crash string, arguments ...string) *System {
 	t.Helper()
 	testlevel.Costly(t, "builds programs")
-	s := &System{serverArgs: arguments, file: mustParse(t, fmt.Sprintf(`version = 1
+	s := systemFor(mustParse(t, fmt.Sprintf(`version = 1
 [[server]]
 dir = "testdata/twofiles"
 package = "."
@@ -37,7 +37,7 @@ timeout = "200ms"
 window = "2s"
 recovery = "3s"
 survives = ["aimed", "goroutine", %q]
-`, count, crash))}
+`, count, crash)), arguments...)
 	if err := s.Compile(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func runSweep(t *testing.T, s *System, runs uint64) (failed []*scenarios.Case, s
 	cat := catalogueOf(t, s)
 	runner := scenarios.NewRunner(cat)
 	for seed := uint64(1); sum.Runs < runs; seed++ {
-		if !nemesis.WayOf(s.file, seed).Sweep {
+		if !nemesis.WayOf(s.File, seed).Sweep {
 			continue
 		}
 		c, err := cat.Case("mixed", seed)

@@ -112,7 +112,7 @@ func (w *world) nameByLocks(v *checker.Violation) (others []checker.Violation) {
 
 // addCallers gives a violation some stacks of a server.
 func (n *node) addCallers(v *checker.Violation, stacks []dump.Stack) {
-	program := n.world.programs.binaries[n.role][n.source()]
+	program := n.binary()
 	var all []names.Stack
 	for _, s := range stacks {
 		var frames []names.Frame
@@ -127,18 +127,6 @@ func (n *node) addCallers(v *checker.Violation, stacks []dump.Stack) {
 	for _, own := range all {
 		v.OtherCallers = names.JoinStacks(v.OtherCallers, slices.Concat(own.OtherPaths(program), own.Lookalikes(all, program))...)
 	}
-}
-
-// ServerPrograms returns the builds of the servers, so that known entries can follow their functions.
-func (s *System) ServerPrograms() (all []names.Program) {
-	for _, r := range s.file.Roles {
-		for _, b := range s.binaries[r] {
-			if !slices.Contains(s.file.Clients, r) {
-				all = append(all, b)
-			}
-		}
-	}
-	return all
 }
 
 // hasServedSinceWaits reports whether the cluster has still worked after all long waits for locks had begun. Something else

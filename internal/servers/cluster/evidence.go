@@ -1,18 +1,16 @@
 package cluster
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"raftsim/faults"
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/engine/build"
-	"raftsim/internal/engine/native"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/servers/requests"
 	"raftsim/sim"
 )
@@ -31,7 +29,7 @@ func (w *world) evidence() evidence.Counts {
 		if n.isClient() {
 			continue
 		}
-		for _, b := range w.programs.binaries[n.role] {
+		for _, b := range w.programs.Of(n.role) {
 			c.WithC |= evidence.One(b.HasC())
 			c.WithBinary |= evidence.One(b.Binary != "")
 		}
@@ -50,7 +48,7 @@ func (w *world) evidence() evidence.Counts {
 		}
 	}
 	if c.WithFaults > 0 {
-		w.system.addUntestable(&c)
+		addUntestable(w.built, &c)
 	} else {
 		c.Disturbed, c.UnreadEnds = evidence.One(w.faultsSoFar() > 0), w.workload.UnreadEnds()
 		for _, fault := range w.counts.spared {
@@ -123,59 +121,6 @@ func obstacle(f *clusterfile.File, family string) string {
 	return ""
 }
 
-// addUntestable adds the faults that the user has asked for, and that no run can test.
-func (s *System) addUntestable(c *evidence.Counts) {
-	f := s.file
-	for _, name := range f.Survives {
-		if why := obstacle(f, name); why != "" && slices.Contains(f.Named, name) {
-			c.Unable.Add(name+" ("+why+")", 1)
-		}
-	}
-	if !f.Upgrades() || s.deferred != nil || !slices.Contains(f.Survives, "upgrade") {
-		return
-	}
-	same := slices.DeleteFunc(slices.Clone(f.Roles), func(r *clusterfile.Role) bool { return len(r.Builds) == 1 })
-	upgraded := len(same)
-	same = slices.DeleteFunc(same, s.upgradeChanges)
-	switch {
-	case len(same) < upgraded: // a release need not change each kind of server
-		for _, r := range same {
-			c.Unable.Add("upgrade of "+r.Name+" (both builds are the same program)", 1)
-		}
-	case slices.ContainsFunc(same, func(r *clusterfile.Role) bool { return r.InheritsVersion }):
-		c.SameBuilds = `the upgrade inherits the key version; for the code of your folder or go.mod, write upgrade = { version = "" }`
-	default:
-		c.SameBuilds = "name another build with the key upgrade or " + clusterfile.FlagUpgrade + ", or leave the fault upgrade out"
-	}
-}
-
-// upgradeChanges reports whether the second build of a kind has another program than the first, or other arguments, variables or files.
-func (s *System) upgradeChanges(r *clusterfile.Role) bool {
-	first, second := s.binaries[r][0], s.binaries[r][1]
-	if cmp.Or(s.uncovered[first], first.Hash) != cmp.Or(s.uncovered[second], second.Hash) {
-		return true
-	}
-	if first.Version == second.Version { // texts follow only the version
-		return false
-	}
-	place := s.file.TrialPlace()
-	place.Joined = true
-	for i := range slices.Max(s.file.ServerCounts()) {
-		place.Proc = sim.ProcID(i + 1)
-		for _, text := range slices.Concat(r.TextsOfStart(), s.serverArgs) {
-			expand := func(b *native.Binary) string {
-				place.Release = build.ReleaseOf(b.Version)
-				expanded, _ := place.Expand(text) // the reader has seen all errors
-				return expanded
-			}
-			if expand(first) != expand(second) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // mayReplace reports whether the run has an operator that can replace a server.
 func (w *world) mayReplace() bool {
 	f := w.file
@@ -183,4 +128,15 @@ func (w *world) mayReplace() bool {
 		return false
 	}
 	return len(w.asked(stage.ClientBase+sim.ProcID(len(f.Clients)))) >= requests.FewestToReplace
+}
+
+// addUntestable adds the faults that the user has asked for, and that no run can test.
+func addUntestable(s *programs.Set, c *evidence.Counts) {
+	f := s.File
+	for _, name := range f.Survives {
+		if why := obstacle(f, name); why != "" && slices.Contains(f.Named, name) {
+			c.Unable.Add(name+" ("+why+")", 1)
+		}
+	}
+	s.NoteSameBuilds(c)
 }

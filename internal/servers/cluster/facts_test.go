@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/past/oldnames"
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )
@@ -36,8 +37,8 @@ put = { request = "POST /?k=${key}&v=${value}", position = "Revision" }
 [[server]]
 dir = "testdata/styles"
 package = "."
-`+keys), faultsOfFiles())
-	s := &System{serverArgs: strings.Fields(arguments), file: f}
+`+keys), programs.Faults())
+	s := systemFor(f, strings.Fields(arguments)...)
 	if err == nil {
 		err = s.Compile(t.Context())
 	}
@@ -60,7 +61,7 @@ func (r trial) identities() (all []string) {
 	for _, v := range r.Violations {
 		all = append(all, v.Identity())
 	}
-	return distinct(all)
+	return slices.Compact(slices.Sorted(slices.Values(all)))
 }
 
 func TestTheStyleOfALogChangesNoVerdict(t *testing.T) {

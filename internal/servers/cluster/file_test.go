@@ -7,8 +7,11 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/engine/native"
+	"raftsim/internal/servers/advice"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -26,7 +29,7 @@ func catalogueOf(t *testing.T, s *System) *scenarios.Catalogue {
 func TestCasesAreValid(t *testing.T) {
 	for _, change := range [][]string{{`timeout = "2s"` + "\nwindow", `timeout = "1ms"` + "\nwindow"}, {`"2s"`, `"5m"`, "count = 2", "count = 28"}, {`"2s"`, `"10ms"`, "count = 2", "count = 1"}} {
 		text := strings.NewReplacer(append(change, "survives", "#", "except", "#")...).Replace(sample(t))
-		cat := catalogueOf(t, &System{file: mustParse(t, text)})
+		cat := catalogueOf(t, systemFor(mustParse(t, text)))
 		for seed := range uint64(50) {
 			c, err := cat.Case("mixed", seed)
 			if err == nil {
@@ -79,7 +82,7 @@ func sample(t *testing.T) string {
 
 func mustParse(t *testing.T, text string) *clusterfile.File {
 	t.Helper()
-	f, err := clusterfile.Parse("cluster.toml", []byte(text), faultsOfFiles())
+	f, err := clusterfile.Parse("cluster.toml", []byte(text), programs.Faults())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,8 +94,8 @@ func TestIncompleteFiles(t *testing.T) {
 	lines := strings.SplitAfter(sample(t), "\n")
 	for i := range lines {
 		for _, text := range []string{strings.Join(lines[:i], ""), strings.Join(slices.Delete(slices.Clone(lines), i, i+1), "")} {
-			if f, err := clusterfile.Parse("cluster.toml", []byte(text), faultsOfFiles()); err == nil {
-				catalogueOf(t, &System{file: f})
+			if f, err := clusterfile.Parse("cluster.toml", []byte(text), programs.Faults()); err == nil {
+				catalogueOf(t, systemFor(f))
 			} else if !errors.As(err, new(*scenarios.FileError)) {
 				t.Errorf("line %d: %v", i+1, err)
 			}
@@ -102,7 +105,7 @@ func TestIncompleteFiles(t *testing.T) {
 
 // Real servers have their own heartbeats and elections.
 func TestSlowLinksAndDisksAreValid(t *testing.T) {
-	cat := catalogueOf(t, &System{file: mustParse(t, sample(t))})
+	cat := catalogueOf(t, systemFor(mustParse(t, sample(t))))
 	for option, valid := range map[string]bool{
 		"network.delay=150ms": true, "network.round_trips=2ms 160ms; 160ms": true, "network.bandwidth=500": true,
 		"disk.sync_latency=2s": true, "disk.sync_per_byte=5ms": true,
@@ -118,3 +121,25 @@ func TestSlowLinksAndDisksAreValid(t *testing.T) {
 		}
 	}
 }
+
+func systemFor(f *clusterfile.File, serverArgs ...string) *System {
+	return NewSystem(&programs.Set{File: f, ServerArgs: serverArgs})
+}
+
+func binariesOf(s *System) map[*clusterfile.Role][]*native.Binary {
+	binaries := map[*clusterfile.Role][]*native.Binary{}
+	for _, r := range s.File.Roles {
+		binaries[r] = s.Of(r)
+	}
+	return binaries
+}
+
+// giveServers replaces the builds of the first kind of server.
+func giveServers(s *System, builds ...*native.Binary) {
+	binaries := binariesOf(s)
+	binaries[s.File.Servers[0]] = builds
+	s.Adopt(binaries, nil)
+}
+
+// adviceOn returns the advice on a run without faults.
+func adviceOn(t *testing.T, s *System) []string { return advice.On(play(t, s).record, s.Set) }

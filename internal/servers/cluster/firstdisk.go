@@ -58,11 +58,11 @@ func (n *node) runAlone(s *clusterfile.Step) error {
 	for _, f := range n.ownFiles() {
 		alone.Files = append(alone.Files, native.File{Name: f.Path, Content: []byte(f.Text), Mode: f.Mode & permissions})
 	}
-	binary, slot := w.programs.binaryOf(s, n), firstDiskSlot{step: s, server: n.Proc}
+	binary, slot := n.binaryOf(s), firstDiskSlot{step: s, server: n.Proc}
 	isKept := binary.Binary != "" // a program in Go counts its coverage in each run
 	inputs := sha256.Sum256(fmt.Appendf(nil, "%s %d %v %q %q %v", binary.Hash, alone.Seed, w.switches.Behaviour, alone.Args, alone.Env, n.ownFiles()))
 	if isKept {
-		stored, _ := w.programs.firstDisks.Load(slot)
+		stored, _ := w.system.firstDisks.Load(slot)
 		if last, _ := stored.(firstDisk); last.inputs == inputs {
 			n.made = last.made
 			return w.capture(s, n.Proc, &last.output)
@@ -77,11 +77,11 @@ func (n *node) runAlone(s *clusterfile.Step) error {
 		return exit.Err
 	case !s.Accepts(exit, printed.String()):
 		failure := strconv.Quote(failureOfCommand(exit, printed.String()))
-		return errors.New(strings.Join(nonEmpty(failure, w.system.startAdvice(binary)), ". "))
+		return errors.New(strings.TrimSuffix(failure+". "+w.system.StartAdvice(binary), ". "))
 	case unkept != nil:
 		return unkept
 	case isKept:
-		w.programs.firstDisks.Store(slot, firstDisk{inputs: inputs, made: n.made, output: printed})
+		w.system.firstDisks.Store(slot, firstDisk{inputs: inputs, made: n.made, output: printed})
 	}
 	return w.capture(s, n.Proc, &printed)
 }

@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 )
 
@@ -50,7 +51,7 @@ recovery = "3s"
 func replicas(t *testing.T, arguments string, replace ...string) *System {
 	t.Helper()
 	testlevel.Costly(t, "builds programs")
-	s := &System{file: mustParse(t, strings.NewReplacer(replace...).Replace(replicaFile)), serverArgs: strings.Fields(arguments)}
+	s := systemFor(mustParse(t, strings.NewReplacer(replace...).Replace(replicaFile)), strings.Fields(arguments)...)
 	if err := s.Compile(context.Background()); err != nil {
 		t.Fatal(err)
 	}
@@ -199,7 +200,7 @@ func TestMistakesInTheKeyInspect(t *testing.T) {
 		{second: `inspect = { request = "/state", position = "a", digest = "b" }`, says: "a method and a path", line: 16},
 		{first: goInspection, second: requestInspection, says: "keep it in only one", line: 16},
 	} {
-		_, err := clusterfile.Parse(clusterfile.FileName, []byte(strings.NewReplacer(goInspection, c.first, "#plain", c.second).Replace(replicaFile)), faultsOfFiles())
+		_, err := clusterfile.Parse(clusterfile.FileName, []byte(strings.NewReplacer(goInspection, c.first, "#plain", c.second).Replace(replicaFile)), programs.Faults())
 		if wrong, ok := errors.AsType[*scenarios.FileError](err); !ok || wrong.Line != c.line || !strings.Contains(wrong.Problem, c.says) {
 			t.Errorf("%+v: %v", c, err)
 		}

@@ -22,18 +22,19 @@ func joiners(t *testing.T, arguments string, replace ...string) *System {
 	t.Helper()
 	testlevel.Costly(t, "builds programs")
 	if joinerBinaries == nil {
-		s := &System{file: mustParse(t, joinerFile)}
+		s := systemFor(mustParse(t, joinerFile))
 		if err := s.Compile(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		joinerBinaries = [][]*native.Binary{s.binaries[s.file.Servers[0]], s.binaries[s.file.Clients[0]]}
+		joinerBinaries = [][]*native.Binary{s.Of(s.File.Servers[0]), s.Of(s.File.Clients[0])}
 	}
 	f := mustParse(t, strings.NewReplacer(replace...).Replace(joinerFile))
-	s := &System{file: f, serverArgs: strings.Fields(arguments), binaries: make(map[*clusterfile.Role][]*native.Binary), build: "test"}
+	s, byRole := systemFor(f, strings.Fields(arguments)...), map[*clusterfile.Role][]*native.Binary{}
 	for _, r := range f.Servers {
-		s.binaries[r] = joinerBinaries[0]
+		byRole[r] = joinerBinaries[0]
 	}
-	s.binaries[f.Clients[0]] = joinerBinaries[1]
+	byRole[f.Clients[0]] = joinerBinaries[1]
+	s.Adopt(byRole, nil)
 	return s
 }
 
@@ -156,10 +157,10 @@ recovery = "3s"
 `
 
 func TestAWrongLineOfTheLeaderIsNamed(t *testing.T) {
-	if advice := Advice(play(t, joiners(t, "", `"has won"`, `"has lost"`)).record); len(advice) != 1 || !strings.Contains(advice[0], `line with "has lost"`) {
+	if advice := adviceOn(t, joiners(t, "", `"has won"`, `"has lost"`)); len(advice) != 1 || !strings.Contains(advice[0], `line with "has lost"`) {
 		t.Errorf("got %q", advice)
 	}
-	if advice := Advice(play(t, joiners(t, "")).record); len(advice) > 0 {
+	if advice := adviceOn(t, joiners(t, "")); len(advice) > 0 {
 		t.Errorf("got %q", advice)
 	}
 }
@@ -167,7 +168,7 @@ func TestAWrongLineOfTheLeaderIsNamed(t *testing.T) {
 func TestMessagesHaveTheNameOfTheFile(t *testing.T) {
 	named := func(replace ...string) *System {
 		s := systemOf(t, "", replace...)
-		s.file.Path = "sim/other.toml"
+		s.File.Path = "sim/other.toml"
 		return s
 	}
 	play(t, named("port = 7000", "port = 7001")).ends(t, "LIVE/server-not-ready", " of other.toml.")
@@ -175,7 +176,7 @@ func TestMessagesHaveTheNameOfTheFile(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	s := named("#server", "leads = { log = 'has won' }")
-	if advice := s.Advice(play(t, s).record); len(advice) != 1 || !strings.HasSuffix(advice[0], " of other.toml") {
+	if advice := adviceOn(t, s); len(advice) != 1 || !strings.HasSuffix(advice[0], " of other.toml") {
 		t.Errorf("got %q", advice)
 	}
 }

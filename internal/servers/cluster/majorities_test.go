@@ -22,7 +22,7 @@ func TestMajoritiesShareOneServer(t *testing.T) {
 		for seed := uint64(1); len(seen) < 5; seed++ {
 			if seed == 400 {
 				t.Fatalf("%s servers: the rounds have only the purposes %v", servers, seen)
-			} else if nemesis.Of(s.file, seed, nemesis.WayOf(s.file, seed)).Name != "majorities" {
+			} else if nemesis.Of(s.File, seed, nemesis.WayOf(s.File, seed)).Name != "majorities" {
 				continue
 			}
 			c, err := cat.Case("mixed", seed)

@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/explain"
 	"raftsim/internal/tools/shrink"
@@ -63,8 +64,8 @@ dir = "testdata/causes"
 package = "."
 ready = { port = 8000 }
 [[client]]
-`+client), faultsOfFiles())
-	s := &System{serverArgs: strings.Fields(bugs), file: f}
+`+client), programs.Faults())
+	s := systemFor(f, strings.Fields(bugs)...)
 	if err == nil {
 		err = s.Compile(t.Context())
 	}

@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/servers/workload"
 	"raftsim/network"
 	"raftsim/scenarios"
@@ -15,7 +16,7 @@ import (
 
 // Draws returns the flags that change which faults and operations the seeds draw, or "".
 func (s *System) Draws() string {
-	flags := slices.DeleteFunc(s.file.Flags(), func(flag string) bool {
+	flags := slices.DeleteFunc(s.File.Flags(), func(flag string) bool {
 		name, _, _ := strings.Cut(flag, "=")
 		return name != clusterfile.FlagFaults && name != clusterfile.FlagOperations
 	})
@@ -32,7 +33,7 @@ func (s *System) FlagsLike(c *scenarios.Case) []string {
 	for _, d := range c.Overrides {
 		switch d.Key.Purpose() {
 		case workload.PurposeOperation:
-			operations = append(operations, s.file.Plan.VerbOf(d.Value))
+			operations = append(operations, s.File.Plan.VerbOf(d.Value))
 		case network.PurposeLost, network.PurposeDoubled, network.PurposeLate:
 			names = []string{"messages"}
 		default:
@@ -44,13 +45,13 @@ func (s *System) FlagsLike(c *scenarios.Case) []string {
 			names = append(names, f.Name)
 		}
 	}
-	flags := []string{FlagLine(clusterfile.FlagFaults, strings.Join(names, ","))}
+	flags := []string{programs.FlagLine(clusterfile.FlagFaults, strings.Join(names, ","))}
 	if len(operations) > 0 {
 		slices.Sort(operations)
-		flags = append(flags, FlagLine(clusterfile.FlagOperations, strings.Join(slices.Compact(operations), ",")))
+		flags = append(flags, programs.FlagLine(clusterfile.FlagOperations, strings.Join(slices.Compact(operations), ",")))
 	}
 	return flags
 }
 
 // SetLike is nemesis.SetLike for this system.
-func (s *System) SetLike(c, other *scenarios.Case) { nemesis.SetLike(s.file, c, other) }
+func (s *System) SetLike(c, other *scenarios.Case) { nemesis.SetLike(s.File, c, other) }

@@ -5,6 +5,8 @@ package cluster
 import (
 	"strings"
 	"testing"
+
+	"raftsim/internal/servers/clusterfile"
 )
 
 func TestFlagsLikeACase(t *testing.T) {
@@ -15,7 +17,7 @@ func TestFlagsLikeACase(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 	f := withFlags(t, "--disk-model=ext4 "+want)
-	if got := (&System{file: f}).Draws(); got != want {
+	if got := (systemFor(f)).Draws(); got != want {
 		t.Errorf("a store gets %q", got)
 	}
 }
@@ -33,4 +35,17 @@ func TestCasesLikeAnotherOneAreValid(t *testing.T) {
 			t.Fatalf("seed %d: %v: %+v", seed, err, c)
 		}
 	}
+}
+
+// withFlags returns a small file with some flags.
+func withFlags(t *testing.T, flags string) *clusterfile.File {
+	f := mustParse(t, "version = 1\n[[server]]\npackage = 'example.com/db'\n[[client]]\npackage = './client'\n[workload]\nmodel = 'kv'\n")
+	choices, err := f.ParseChoices(strings.Fields(flags))
+	if err == nil {
+		err = f.Choose(choices)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
 }

@@ -13,7 +13,7 @@ func (n *node) release() build.Release {
 	if n.isClient() {
 		r, index = n.world.file.UnderTest()[0], 0
 	}
-	return build.ReleaseOf(n.world.system.binaries[r][index].Version)
+	return build.ReleaseOf(n.world.built.Of(r)[index].Version)
 }
 
 // renewFiles writes those files again that differ for this start, as an operator does after a join and in an upgrade.

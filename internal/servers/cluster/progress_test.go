@@ -11,6 +11,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/explain"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -72,7 +73,7 @@ func TestProgressDuringFaults(t *testing.T) {
 }
 
 func TestProgressNeedsAWindow(t *testing.T) {
-	_, err := clusterfile.Parse(clusterfile.FileName, []byte(strings.Replace(testFile, "#faults", "progress = '1s'", 1)), faultsOfFiles())
+	_, err := clusterfile.Parse(clusterfile.FileName, []byte(strings.Replace(testFile, "#faults", "progress = '1s'", 1)), programs.Faults())
 	if err == nil || !strings.Contains(err.Error(), "cluster.toml:25: faults.progress: needs a window of at least 2.5s") {
 		t.Errorf("got %v", err)
 	}

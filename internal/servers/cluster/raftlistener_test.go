@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 )
@@ -20,14 +21,14 @@ var allSnapshotSteps = []kind.SnapshotStep{
 
 func compiledFrom(t *testing.T, folder string) *System {
 	testlevel.Costly(t, "builds programs")
-	s, err := Open(folder+"/cluster.toml", nil)
+	s, err := programs.Open(folder+"/cluster.toml", nil)
 	if err == nil {
 		err = s.Compile(t.Context())
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	return s
+	return NewSystem(s)
 }
 
 // stepsWithALag returns the steps of a run in which one server lags, and another one restarts later.

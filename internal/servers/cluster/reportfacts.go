@@ -38,7 +38,7 @@ func (n *node) versionsOf(b *native.Binary) []string {
 	}
 	var from origin.Origin
 	if n.role == n.world.file.UnderTest()[0] && n.source() == 0 {
-		from = n.world.system.origin
+		from = n.world.system.Origin()
 	}
 	return journal.Versions(b, n.role.Builds[n.source()], from)
 }
@@ -74,7 +74,7 @@ func (n *node) noteSetup(s *clusterfile.Step) {
 		server := stage.NameOf(cmp.Or(s.To, n.Proc))
 		events.Add(n.Proc, kind.Setup, "", "server", server, "request", n.wholeRequest(s.Client, s.Request, requests.Asked{}))
 	default:
-		program := cmp.Or(n.world.programs.binaryOf(s, n).Binary, s.Package, n.role.Name)
+		program := cmp.Or(n.binaryOf(s).Binary, s.Package, n.role.Name)
 		env := n.envOfStep(s)
 		slices.Reverse(env) // of two with one name, a shell takes the last
 		events.Add(n.Proc, kind.Setup, "", "args", append([]string{program}, n.expandAll(s.Args)...), "env", env)

@@ -69,7 +69,7 @@ func (n *node) valuesOf(c *clusterfile.RequestClient, all ...requests.Request) m
 func (n *node) putTable(c *clusterfile.RequestClient, t requests.Table) {
 	files := []system.File{{Path: requests.TablePath, Text: t.Text(), Mode: 0o600}}
 	if c.GRPC {
-		files = append(files, system.File{Path: grpcclient.TypesPath, Text: n.world.system.types[c.Types], Mode: 0o600})
+		files = append(files, system.File{Path: grpcclient.TypesPath, Text: n.world.system.TypesFile(c.Types), Mode: 0o600})
 	}
 	n.put(files)
 }

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/engine/native"
 	"raftsim/internal/run/machinecopy"
 	"raftsim/scenarios"
 )
@@ -17,7 +18,7 @@ import (
 func TestUpgradeIsBuiltAtItsFirstUse(t *testing.T) {
 	testlevel.Costly(t, "builds programs")
 	open := func(text string, defers bool) *System {
-		s := &System{file: mustParse(t, text)}
+		s := systemFor(mustParse(t, text))
 		if defers {
 			s.DeferUpgrades()
 		}
@@ -28,27 +29,23 @@ func TestUpgradeIsBuiltAtItsFirstUse(t *testing.T) {
 	}
 	whole, late := open(testFile, false), open(testFile, true)
 	for _, line := range []string{"", "upgrade #0 = at 400ms for 10ms forward"} {
-		if got, want := play(t, late, line), play(t, whole, line); got.Digest != want.Digest || got.record.Build != whole.build {
-			t.Errorf("%q has another run, or the build %s and not %s", line, got.record.Build, whole.build)
+		if got, want := play(t, late, line), play(t, whole, line); got.Digest != want.Digest || got.record.Build != whole.Build() {
+			t.Errorf("%q has another run, or the build %s and not %s", line, got.record.Build, whole.Build())
 		}
 	}
 	broken := open(strings.Replace(testFile, `tags = ["second"]`, `package = "./missing"`, 1), true)
 	play(t, broken).ends(t, "", "")
-	if err := broken.prepareRun(broken.makeCalm(1)); err != nil {
+	if err := broken.PrepareRun(broken.makeCalm(1)); err != nil {
 		t.Errorf("a case without faults builds the upgrade: %v", err)
 	}
-	calm, _ := catalogueOf(t, late).Case("calm", 1)
-	late.deferred = func() (*System, error) {
-		t.Error("an export builds the upgrade")
-		return whole, nil
-	}
-	_, _, err := scenarios.NewRunner(catalogueOf(t, late)).Record(calm, machinecopy.NewCollector(machinecopy.Moment{}).Events, nil)
+	calm, _ := catalogueOf(t, broken).Case("calm", 1)
+	_, _, err := scenarios.NewRunner(catalogueOf(t, broken)).Record(calm, machinecopy.NewCollector(machinecopy.Moment{}).Events, nil)
 	if err != nil {
-		t.Error(err)
+		t.Errorf("an export builds the upgrade: %v", err)
 	}
 	for seed := uint64(1); seed <= 10 && err == nil; seed++ { // only some seeds choose upgrades
 		mixed, _ := catalogueOf(t, broken).Case("mixed", seed)
-		err = broken.prepareRun(mixed)
+		err = broken.PrepareRun(mixed)
 	}
 	if err == nil || !strings.Contains(err.Error(), "missing") {
 		t.Errorf("got %v for an upgrade that does not build", err)
@@ -56,8 +53,15 @@ func TestUpgradeIsBuiltAtItsFirstUse(t *testing.T) {
 }
 
 func TestControlIsRemembered(t *testing.T) {
-	s := systemOf(t, "")
-	s.other = new(otherRuntime)
+	testlevel.Costly(t, "builds programs")
+	compile := func() *System {
+		s := systemFor(mustParse(t, testFile))
+		if err := s.Compile(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		return s
+	}
+	s, others := compile(), []*System{compile(), compile(), compile(), compile()}
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	refuse := func() (*scenarios.Result, error) { return nil, errors.New("a further run") }
 	s.ControlResult(func() (*scenarios.Result, error) { return &scenarios.Result{Verdict: scenarios.Inconclusive}, nil })
@@ -71,13 +75,13 @@ func TestControlIsRemembered(t *testing.T) {
 		t.Errorf("the result is not remembered: %v", err)
 	}
 	for name, change := range map[string]func(*System){
-		"programs":  func(s *System) { s.build = "other" },
-		"arguments": func(s *System) { s.serverArgs = []string{"no-sync"} },
-		"file":      func(s *System) { s.file.Timeout++ },
+		"programs":  func(s *System) { giveServers(s, &native.Binary{}, &native.Binary{}) },
+		"arguments": func(s *System) { s.ServerArgs = []string{"no-sync"} },
+		"file":      func(s *System) { s.File.Timeout++ },
 		"coverage":  func(s *System) { s.Cover("") },
 	} {
-		other := systemOf(t, "")
-		other.other = s.other
+		other := others[0]
+		others = others[1:]
 		change(other)
 		if _, err := other.ControlResult(refuse); err == nil {
 			t.Errorf("the result survives a change of the %s", name)

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/check/evidence"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/engine/program"
 	"raftsim/internal/servers/clusterfile"
@@ -71,7 +70,7 @@ func TestEachWeakerKeyNarrowsTheScope(t *testing.T) {
 
 func TestAnotherClientMendsNothing(t *testing.T) {
 	system := func(old, with string) *System {
-		return &System{file: mustParse(t, strings.Replace(joinerFile, old, with, 1))}
+		return systemFor(mustParse(t, strings.Replace(joinerFile, old, with, 1)))
 	}
 	first := system("", "")
 	for _, meaning := range requests.Meanings() {
@@ -85,22 +84,12 @@ func TestAnotherClientMendsNothing(t *testing.T) {
 		}
 	}
 	built := func(client, server string) *System {
-		binaries := map[*clusterfile.Role][]*native.Binary{first.file.Clients[0]: {{Executable: program.Executable{Hash: client}}}, first.file.Servers[0]: {{Executable: program.Executable{Hash: server}}}}
-		return &System{file: first.file, binaries: binaries}
+		binaries := map[*clusterfile.Role][]*native.Binary{first.File.Clients[0]: {{Executable: program.Executable{Hash: client}}}, first.File.Servers[0]: {{Executable: program.Executable{Hash: server}}}}
+		s := systemFor(first.File)
+		s.Adopt(binaries, nil)
+		return s
 	}
 	if old := built("a", "a").Servers(); built("b", "a").Servers() != old || built("a", "b").Servers() == old {
 		t.Error("only another server must change the hash of the servers")
-	}
-}
-
-func TestTheSpellingOfACodeIsInTheScope(t *testing.T) {
-	scopeWith := func(spelling string) *evidence.Tested {
-		client, scope := &clusterfile.RequestClient{}, new(evidence.Tested)
-		client.Operations = map[string]requests.Request{"get": {Enums: []requests.Rule{{Means: requests.Missing, Part: spelling}}}}
-		addRequests(&clusterfile.Role{Requests: client}, scope)
-		return scope
-	}
-	if scopeWith("NotFound").WeakerThan(scopeWith("NOT_FOUND")) == nil {
-		t.Error("both spellings have one scope")
 	}
 }

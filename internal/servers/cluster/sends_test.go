@@ -57,7 +57,7 @@ func TestFocusOfAProfile(t *testing.T) {
 			if focus == "places" { // only stored cases have it
 				c.Options.Run.Behaviour = 7
 			}
-			d := nemesis.Of(s.file, seed, nemesis.WayIn(c.Behaviour(), c.Overrides))
+			d := nemesis.Of(s.File, seed, nemesis.WayIn(c.Behaviour(), c.Overrides))
 			if d.Name != focus {
 				continue
 			}
@@ -79,7 +79,7 @@ func TestFocusOfAProfile(t *testing.T) {
 	}
 	few := systemOf(t, "", "#faults", "survives = ['power']")
 	for seed := range uint64(50) {
-		name := nemesis.Of(few.file, seed, nemesis.WayOf(few.file, seed)).Name
+		name := nemesis.Of(few.File, seed, nemesis.WayOf(few.File, seed)).Name
 		if !slices.Contains([]string{"plain", "dense", "snapshots", "long-history"}, name) { // these need none
 			t.Fatalf("seed %d has a focus, but the file permits no aimed faults", seed)
 		}

@@ -18,10 +18,9 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/experiments"
 	"raftsim/sim"
 )
-
-const ruleNoExit = "no-exit-after-sigterm"
 
 // mostStopTrials bounds the kills of one run that get further runs.
 const mostStopTrials = 3

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftsim/internal/run/kind"
+	"raftsim/internal/servers/exits"
 )
 
 const termN1 = "term-at n1 #0 = at 500ms for 100ms"
@@ -33,7 +34,7 @@ func TestAServerThatCannotEndIsNamedByItsWaits(t *testing.T) {
 		"killed":               "an endless wait in " + stop,
 	} {
 		r := play(t, systemOf(t, "stop:"+how), termN1)
-		if want := "LIVE/" + ruleNoExit + ": " + mark; !slices.Equal(r.findings(), []string{want}) {
+		if want := "LIVE/" + exits.RuleNoExit + ": " + mark; !slices.Equal(r.findings(), []string{want}) {
 			t.Errorf("%s: %q, want %q", how, r.findings(), want)
 			continue
 		}

@@ -48,7 +48,7 @@ func exported(t *testing.T, s *System, plain trial, moments ...machinecopy.Momen
 
 func TestSnapshotsAroundACrashPoint(t *testing.T) {
 	s := systemOf(t, "locks")
-	s.file.Servers[0].Env = []clusterfile.Pair{{Key: "ZONE", Value: "of ${name}"}}
+	s.File.Servers[0].Env = []clusterfile.Pair{{Key: "ZONE", Value: "of ${name}"}}
 	plain := play(t, s, "power n1 sync t1 #4 = for 100ms", "pause n2 #0 = at 300ms for 300ms")
 	loss := plain.first(t, "n1", kind.DiskLoss, "/data/log")
 	before, _ := machinecopy.ParseMoment("before:" + loss.At.String())

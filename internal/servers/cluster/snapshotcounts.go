@@ -40,7 +40,7 @@ func (w *world) concludeSnapshots(c *evidence.Counts) {
 	s, reporting := &c.Snapshots, 0
 	s.Frequent = evidence.One(w.switches.HadFrequentSnapshots())
 	for _, n := range w.servers() {
-		libraries := w.programs.librariesOf(n.role)
+		libraries := w.programs.LibrariesOf(n.role)
 		if reportsSnapshots(libraries) {
 			reporting++
 		}
@@ -61,14 +61,6 @@ func (w *world) concludeSnapshots(c *evidence.Counts) {
 		s.Unused.Add(name, 1)
 		w.stage.Exempt(checker.ExemptUnusedSnapshots)
 	}
-}
-
-// librariesOf returns the known Raft libraries in all builds of a kind of server.
-func (s *System) librariesOf(r *clusterfile.Role) (all []program.RaftLibrary) {
-	for _, b := range s.binaries[r] {
-		all = append(all, b.Raft...)
-	}
-	return all
 }
 
 func nameOfLibrary(l program.RaftLibrary) string { return strings.TrimSpace(l.Path + " " + l.Version) }

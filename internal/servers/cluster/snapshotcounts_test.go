@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/engine/program"
 	"raftsim/internal/run/kind"
-	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/journal"
 )
 
 func TestSnapshotsThatRunsMustHave(t *testing.T) {
@@ -28,9 +28,11 @@ func TestSnapshotsThatRunsMustHave(t *testing.T) {
 		{3, program.RaftLibrary{Path: "raft", Version: "v9.0.0", Misfit: "too new"}, nil, "kill", "raft v9.0.0 (too new)"},
 	} {
 		s := configured(t, "--faults="+c.fault)
-		role, binary := s.file.Servers[0], &native.Binary{Executable: program.Executable{Raft: []program.RaftLibrary{c.library}}}
-		s.binaries = map[*clusterfile.Role][]*native.Binary{role: {binary}}
-		w := &world{file: s.file, run: run{programs: s}}
+		binary := &native.Binary{Executable: program.Executable{Raft: []program.RaftLibrary{c.library}}}
+		role := s.File.Servers[0]
+		giveServers(s, binary)
+		w := &world{file: s.File, run: run{programs: s.Set}}
+		w.journal = journal.New(&w.stage, nil)
 		w.config.Servers = c.servers
 		for range c.servers {
 			w.nodes = append(w.nodes, &node{world: w, role: role})

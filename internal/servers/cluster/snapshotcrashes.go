@@ -71,7 +71,7 @@ func (n *node) seeDiscard() {
 
 // mayHideSnapshot reports whether a snapshot is likely now, and no library would report it.
 func (n *node) mayHideSnapshot() bool {
-	return n.world.workload.Bulk.Bursts() && !reportsSnapshots(n.world.programs.librariesOf(n.role))
+	return n.world.workload.Bulk.Bursts() && !reportsSnapshots(n.world.programs.LibrariesOf(n.role))
 }
 
 // countSnapshotCrash comes before the end of a process.

@@ -190,7 +190,7 @@ func (w *world) startAttempt() {
 		c.Args, c.Env = append([]string{"/usr/bin/" + server.role.Name}, server.expandAll(step.Args)...), append(server.envOfStep(step), c.Env...)
 	}
 	var err error
-	if l.process, err = w.worker.Start(w.programs.binaryOf(step, server), c); err != nil {
+	if l.process, err = w.worker.Start(server.binaryOf(step), c); err != nil {
 		w.fail(m.Proc, err)
 		return
 	}

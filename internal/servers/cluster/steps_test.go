@@ -19,21 +19,25 @@ func joinersWith(t *testing.T, tables string) *System {
 	t.Helper()
 	s := joiners(t, "", "#workload", tables)
 	client := joinerBinaries[1]
-	s.binaries[s.file.Operator], s.stepBinaries = client, map[*clusterfile.Step]*native.Binary{}
-	for _, step := range s.file.Steps {
+	byRole, byStep := binariesOf(s), map[*clusterfile.Step]*native.Binary{}
+	byRole[s.File.Operator] = client
+	for _, step := range s.File.Steps {
 		switch {
 		case step.Client != nil:
-			s.stepBinaries[step] = client[0]
+			byStep[step] = client[0]
 		case step.Package == "":
 		case toolBinary == nil:
-			if err := s.compileSteps(t.Context()); err != nil {
+			whole := systemFor(s.File)
+			if err := whole.Compile(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			toolBinary = s.stepBinaries[step]
+			toolBinary = whole.OfStep(step)
+			byStep[step] = toolBinary
 		default:
-			s.stepBinaries[step] = toolBinary
+			byStep[step] = toolBinary
 		}
 	}
+	s.Adopt(byRole, byStep)
 	return s
 }
 
@@ -170,7 +174,7 @@ func TestOperatorAsksForSnapshotsAndTransfers(t *testing.T) {
 
 func TestOperatorWaitsUntilTheClusterHasFormed(t *testing.T) {
 	s := joinersWith(t, "[operator]\nsnapshot = 'POST /note?snapshot'")
-	s.file.Servers[0].Formed.Log = "never"
+	s.File.Servers[0].Formed.Log = "never"
 	if got := operate(t, s, "formed = yes", "op c2 t0 = take-snapshot k0 at n2 after 100ms").events("n2", kind.Log, "has got snapshot"); len(got) > 0 {
 		t.Error(got)
 	}

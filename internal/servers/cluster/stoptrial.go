@@ -18,6 +18,8 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/exits"
+	"raftsim/internal/servers/experiments"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/sim"
 )
@@ -299,7 +301,7 @@ func (t *stopTrial) endsAtSecondSignal() bool {
 
 func (t *stopTrial) hang(mark, state, stacks string) *checker.Violation {
 	name := stage.NameOf(t.Proc)
-	v := &checker.Violation{Property: checker.Liveness, Rule: ruleNoExit, Mark: mark, Node: uint64(t.Proc)}
+	v := &checker.Violation{Property: checker.Liveness, Rule: exits.RuleNoExit, Mark: mark, Node: uint64(t.Proc)}
 	v.Against = checker.Evidence{Kind: kind.Signalled, Node: v.Node}
 	v.Parts.Locks = name + " " + state
 	v.Detail = fmt.Sprintf("%s. %s still runs %v after SIGTERM. If it is not killed then, it does not end either: not after the faults, "+

@@ -20,7 +20,7 @@ func TestSweepStrikesCallsOfTheDisk(t *testing.T) {
 	runner := scenarios.NewRunner(cat)
 	var with, without evidence.Counts
 	for seed := uint64(1); with.Runs < 20; seed++ {
-		if !nemesis.WayOf(s.file, seed).Sweep {
+		if !nemesis.WayOf(s.File, seed).Sweep {
 			continue
 		}
 		c, err := cat.Case("mixed", seed)

@@ -1,150 +1,56 @@
 package cluster
 
 import (
-	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"sync"
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/engine/build"
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/counters"
-	"raftsim/internal/run/origin"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/exits"
+	"raftsim/internal/servers/experiments"
 	"raftsim/internal/servers/leaders"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/programs"
+	"raftsim/internal/servers/scope"
 	"raftsim/internal/servers/setups"
 	"raftsim/internal/servers/workload"
+	"raftsim/network"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
 // System is a cluster with its programs. It implements scenarios.Protocol.
 type System struct {
-	// Progress is called during a long build, with the name of its table. It may be nil.
-	Progress func(name string, p build.Progress)
+	*programs.Set
 
-	file         *clusterfile.File
-	serverArgs   []string
-	supplier     supplier                               // nil without a bundle
-	pathFlag     []string                               // see RememberPath
-	binaries     map[*clusterfile.Role][]*native.Binary // nil before Build
-	uncovered    map[*native.Binary]string              // see hashUncovered
-	bulkBinary   *native.Binary                         // nil if each bulk client is a process
-	stepBinaries map[*clusterfile.Step]*native.Binary
-	types        map[*clusterfile.Types]string // the files for the clients of gRPC
-	build        string
-	origin       origin.Origin
-	patience     time.Duration // see native.Config; only tests set it
-	stop         *native.Stop  // nil without a debugger
-	firstDisks   *sync.Map     // has a firstDisk for some values of firstDiskSlot
-
-	runtime1 bool          // of binaries
-	hasHooks bool          // some program has hooks in a Raft library
-	other    *otherRuntime // nil before Compile
-
-	deferred func() (*System, error) // if not nil, binaries lacks the upgrades; see DeferUpgrades
+	patience    time.Duration // see native.Config; only tests set it
+	firstDisks  sync.Map      // has a firstDisk for some values of firstDiskSlot
+	experiments experiments.Cache
 }
 
-// NewSystem returns the system of a file. Each server gets serverArgs after its own arguments. They may
-// have placeholders.
-func NewSystem(f *clusterfile.File, serverArgs ...string) (*System, error) {
-	for _, argument := range serverArgs {
-		trial := f.TrialPlace()
-		trial.Servers, trial.AnyKind = f.Servers, false
-		if _, err := trial.Expand(argument); err != nil {
-			return nil, err
-		}
+// NewSystem returns the system that runs some programs. It needs them compiled only for its runs.
+func NewSystem(p *programs.Set) *System { return &System{Set: p} }
+
+// Permits reports whether the file and its flags let seeds draw a fault.
+func (s *System) Permits(p sim.Purpose) bool {
+	switch p {
+	case network.PurposeLost, network.PurposeDoubled, network.PurposeLate:
+		return slices.Contains(s.File.Survives, "messages")
+	case nemesis.PurposeUpgrade:
+		return nemesis.Permits(s.File, p) && s.File.Upgrades()
 	}
-	return &System{file: f, serverArgs: serverArgs}, nil
+	return nemesis.Permits(s.File, p)
 }
 
-// Compile builds all programs. Only runs need them.
-func (s *System) Compile(ctx context.Context) error {
-	if err := native.Supported(); err != nil {
-		return err
-	}
-	if err := s.describeTypes(ctx); err != nil {
-		return err
-	}
-	if err := s.moveCover(ctx); err != nil {
-		return err
-	}
-	if err := s.compilePrograms(ctx); err != nil {
-		return err
-	}
-	if err := s.hashUncovered(ctx); err != nil {
-		return err
-	}
-	s.settleVersions()
-	s.readOrigin()
-	s.other = new(otherRuntime)
-	return nil
-}
-
-func (s *System) compilePrograms(ctx context.Context) error {
-	f, binaries := s.file, make(map[*clusterfile.Role][]*native.Binary)
-	// Clients come first, so that a mistake in one shows before the long build of a server.
-	clients := slices.IndexFunc(f.Roles, func(r *clusterfile.Role) bool { return r == f.Clients[0] })
-	for _, r := range slices.Concat(f.Roles[clients:], f.Roles[:clients]) {
-		if r.Requests != nil {
-			var err error
-			if r.Builds[0].Dir, err = s.supplies().module(r.Requests); err != nil {
-				return err
-			}
-		}
-		for _, source := range r.Builds {
-			source.Debug = s.mayStop(r)
-			source.Unoptimized = source.Debug && s.stop.WantsVariables()
-			b, err := s.compile(ctx, r.Name, withHooks(f, r, source))
-			if err != nil {
-				return fmt.Errorf("%s:%d: %s: %w", f.Path, r.Line, r.Name, err)
-			}
-			binaries[r] = append(binaries[r], b)
-			if s.deferred != nil {
-				break
-			}
-		}
-	}
-	if err := s.compileSteps(ctx); err != nil {
-		return err
-	}
-	if err := s.compileBulk(ctx); err != nil {
-		return err
-	}
-	s.binaries = binaries
-	s.build = s.hashOfBuild()
-	return nil
-}
-
-func (s *System) hashOfBuild() string {
-	f, all := s.file, sha256.New()
-	s.hashCommands(all)
-	for _, types := range slices.Sorted(maps.Values(s.types)) {
-		fmt.Fprint(all, types)
-	}
-	for _, r := range f.Roles {
-		for _, b := range s.binaries[r] {
-			fmt.Fprintln(all, b.Hash)
-		}
-		fmt.Fprintf(all, "%q %q %q %q %d %q %q %v %v %q\n", r.Name, r.Args, r.Env, r.Files, r.ReadyPort, r.ReadyLog, r.LeadsLog, r.Restart, r.MayExit.Always, r.GivesUp)
-		for _, part := range r.MayExit.Parts {
-			fmt.Fprintln(all, part)
-		}
-	}
-	fmt.Fprintf(all, "%q %v %v %v %v %v", s.serverArgs, f.Settings, f.Disk, f.Timeout, f.Recovery, f.Work)
-	fmt.Fprint(all, f.Choices[clusterfile.FlagFaults])
-	// Earlier seed files and stores have only the first part, so what it hashes must not change.
-	return hex.EncodeToString(all.Sum(nil)[:8]) + "+" + s.Configuration()[:8]
-}
+// Tested implements evidence.System.
+func (s *System) Tested(identity string) *evidence.Tested { return scope.Of(s.Set, identity) }
 
 // Scenarios returns the scenarios of the system.
 func (s *System) Scenarios() []scenarios.Scenario {
@@ -154,14 +60,14 @@ func (s *System) Scenarios() []scenarios.Scenario {
 	}
 }
 
-func (s *System) makeCalm(seed uint64) *scenarios.Case { return nemesis.CalmCase(s.file, seed) }
+func (s *System) makeCalm(seed uint64) *scenarios.Case { return nemesis.CalmCase(s.File, seed) }
 
 func (s *System) makeMixed(seed uint64) *scenarios.Case {
-	c := nemesis.MixedCase(s.file, seed)
-	if s.binaries != nil && s.deferred == nil && !s.runtime1 && !s.hasHooks { // the run is the same, but the line would mislead
+	c := nemesis.MixedCase(s.File, seed)
+	if s.LacksHooks() { // the run is the same, but the line would mislead
 		c.Overrides = slices.DeleteFunc(c.Overrides, nemesis.IsFrequentLine)
 	}
-	if !slices.ContainsFunc(s.file.Servers, s.hasOlderUpgrade) {
+	if !slices.ContainsFunc(s.File.Servers, s.HasOlderUpgrade) {
 		c.Overrides = slices.DeleteFunc(c.Overrides, nemesis.IsOlderFirstLine)
 	}
 	return c
@@ -197,22 +103,22 @@ func zero[T any](options ...*T) {
 
 // NewVocabulary implements scenarios.Protocol.
 func (s *System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
-	return sim.NewVocabulary(stage.ProcNames(), append(specs(s.file), extra...)...)
+	return sim.NewVocabulary(stage.ProcNames(), append(specs(s.File), extra...)...)
 }
 
 // CheckDisturbance implements scenarios.Protocol.
 func (s *System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenarios.Options) error {
-	return checkDisturbance(s.file, v, d, o)
+	return checkDisturbance(s.File, v, d, o)
 }
 
 // Counters implements scenarios.Protocol.
 func (s *System) Counters() []counters.OwnCount {
-	return append(new(counts).own(), s.file.Plan.Counters()...)
+	return append(new(counts).own(), s.File.Plan.Counters()...)
 }
 
 // NewWorld implements scenarios.Protocol.
 func (s *System) NewWorld() scenarios.World {
-	return stoppedWorld{&world{system: s, file: s.file, model: s.file.Disk, experiments: &s.experiments, worker: native.NewWorker()}}
+	return stoppedWorld{&world{system: s, file: s.File, built: s.Set, model: s.File.Disk, worker: native.NewWorker()}}
 }
 
 // findingsOfARule is high, because all panics of a server break one rule, and all promises of a client's judge another.
@@ -222,12 +128,12 @@ const findingsOfARule = 32
 func (s *System) Describe() scenarios.Description {
 	d := scenarios.Description{
 		Records: true, Chaotic: true, Simpler: nemesis.SimplerFaults, EndsEarly: true, ListsOperations: true,
-		Build: s.build, Prepare: s.prepare, CarryOver: carryOver, Lacks: s.lacks, Futile: s.futile, Drawn: s.drawn, Flags: slices.Concat(s.pathFlag, s.Flags()),
-		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(s.file), Epochs: epochs,
+		Build: s.Build(), Prepare: s.Prepare, CarryOver: carryOver, Lacks: s.Lacks, Futile: s.futile, Drawn: s.drawn, Flags: s.Remembered(),
+		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(s.File), Epochs: epochs,
 		Traits: scenarios.Traits{NeedsMostFaults: true},
 	}
-	if s.deferred != nil {
-		d.PrepareRun = s.prepareRun
+	if s.DefersUpgrades() {
+		d.PrepareRun = s.PrepareRun
 	}
 	return d
 }
@@ -241,7 +147,7 @@ func ownRules() []checker.Rule {
 		{Property: checker.Crash, Name: "program-busy", Doc: "A program waits from time to time; it calculated without a pause."},
 		{Property: checker.Crash, Name: "program-too-large", Doc: "A program keeps to the limit of memory; it asked for more."},
 		{Property: checker.Liveness, Name: "server-not-ready", Doc: "After the faults each server gets ready, as cluster.toml defines it; one did not."},
-		{Property: checker.Liveness, Name: ruleNoExit, Doc: "A server that begins to stop after SIGTERM can end; one could not, even without faults, clients and peers."},
+		{Property: checker.Liveness, Name: exits.RuleNoExit, Doc: "A server that begins to stop after SIGTERM can end; one could not, even without faults, clients and peers."},
 		{Property: checker.Liveness, Name: workload.LeaseNeverEnds, Doc: "After the faults a lease expires; the servers refused its lock for much longer than ttl."},
 		{Property: checker.Linearizability, Name: workload.LeaseEndedEarly, Doc: "A lease lasts for ttl from the call that acquired or renewed it; its holder lost it sooner."},
 		{Property: checker.ElectionSafety, Name: leaders.RuleTwoLeaders},
@@ -314,14 +220,14 @@ func ownOptions(f *clusterfile.File) []scenarios.Option {
 
 // Profile names the kind of the mixed run of a seed.
 func (s *System) Profile(seed uint64) string {
-	return nemesis.Of(s.file, seed, nemesis.WayOf(s.file, seed)).Label()
+	return nemesis.Of(s.File, seed, nemesis.WayOf(s.File, seed)).Label()
 }
 
 // drawn implements scenarios.Description.Drawn.
 func (s *System) drawn(c *scenarios.Case) (lines []string) {
-	d := nemesis.Of(nemesis.WithKeysOf(s.file, c.Overrides), c.Seed, nemesis.WayIn(c.Behaviour(), c.Overrides))
+	d := nemesis.Of(nemesis.WithKeysOf(s.File, c.Overrides), c.Seed, nemesis.WayIn(c.Behaviour(), c.Overrides))
 	if c.Options.Faults.Timeout > 0 {
 		lines = d.Lines()
 	}
-	return append(lines, "operations, with their weights: "+s.file.Plan.DrawnWeights(c.Seed, d.Wide))
+	return append(lines, "operations, with their weights: "+s.File.Plan.DrawnWeights(c.Seed, d.Wide))
 }

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/explain"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
@@ -43,8 +44,8 @@ http = 8000
 ask = "front"
 get = "GET /?k=${key}"
 put = "PUT /?k=${key}&v=${value}"
-missing = [404]`), faultsOfFiles())
-	s := &System{serverArgs: []string{bug}, file: f}
+missing = [404]`), programs.Faults())
+	s := systemFor(f, []string{bug}...)
 	if err == nil {
 		err = s.Compile(t.Context())
 	}

@@ -3,6 +3,7 @@ package cluster
 import (
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -20,16 +21,16 @@ const mostTrials = 10
 // TryJudge shows false histories of runs without faults to the judge of the model own. The cache keeps a trial that the
 // judge has passed.
 func (s *System) TryJudge(run func(*scenarios.Case, scenarios.RunOptions) (*scenarios.Result, error)) (all evidence.Counts) {
-	trial := s.file.Plan.NewTrial()
+	trial := s.File.Plan.NewTrial()
 	if trial == nil {
 		return all
 	}
-	entry := entryOf[evidence.Counts](s, "trial")
+	entry := programs.EntryOf[evidence.Counts](s.Set, "trial")
 	if earlier := entry.Load(); earlier != nil {
 		return *earlier
 	}
 	for seed := uint64(1); seed <= mostTrials; seed++ {
-		c := nemesis.CalmCase(s.file, seed)
+		c := nemesis.CalmCase(s.File, seed)
 		c.Seed, c.Options.Workload.Application = seed, s.Name()
 		_, err := run(c, scenarios.RunOptions{Subjects: trialMark{trial}})
 		all = trial.Counts()

@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 )
@@ -49,13 +50,13 @@ recovery = "3s"
 
 // compiled has the two builds of the test program.
 var compiled = sync.OnceValues(func() ([]*native.Binary, error) {
-	f, err := clusterfile.Parse(clusterfile.FileName, []byte(testFile), faultsOfFiles())
+	f, err := clusterfile.Parse(clusterfile.FileName, []byte(testFile), programs.Faults())
 	if err != nil {
 		return nil, err
 	}
-	s := &System{file: f}
+	s := systemFor(f)
 	err = s.Compile(context.Background())
-	return s.binaries[f.Servers[0]], err
+	return s.Of(f.Servers[0]), err
 })
 
 // systemOf returns testFile with some texts replaced. Its servers make these mistakes.
@@ -67,10 +68,11 @@ func systemOf(t *testing.T, mistakes string, replace ...string) *System {
 		t.Fatal(err)
 	}
 	f := mustParse(t, strings.NewReplacer(replace...).Replace(testFile))
-	s := &System{file: f, serverArgs: strings.Fields(mistakes), binaries: make(map[*clusterfile.Role][]*native.Binary), build: "test"}
+	s, byRole := systemFor(f, strings.Fields(mistakes)...), map[*clusterfile.Role][]*native.Binary{}
 	for _, r := range f.Roles {
-		s.binaries[r] = binaries
+		byRole[r] = binaries
 	}
+	s.Adopt(byRole, nil)
 	return s
 }
 
@@ -96,7 +98,7 @@ window = "%v"
 liveness_timeouts = 3
 -- overrides --
 %s
-`, len(s.file.Servers), window, strings.Join(lines, "\n"))
+`, len(s.File.Servers), window, strings.Join(lines, "\n"))
 }
 
 // trial is a run with its record.

@@ -15,7 +15,7 @@ func (n *node) noteKindOfLine(l *life, hash uint64) {
 	w := n.world
 	l.kindsOfLines[hash]++
 	count := l.kindsOfLines[hash]
-	if count == 1 && w.programs.runtime1 { // an inspection moves the run, which a new log line must not do
+	if count == 1 && w.programs.HasRuntime1() { // an inspection moves the run, which a new log line must not do
 		w.workload.Replicas.InspectSoon()
 	}
 	if l.ready && w.workload.Serves() && bits.OnesCount(count) == 1 {

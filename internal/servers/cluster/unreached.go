@@ -50,7 +50,7 @@ func (w *world) writers() (writers []native.Writer, isCounted map[string]bool) {
 		if !slices.Contains(w.file.Servers, r) {
 			continue
 		}
-		for _, b := range w.programs.binaries[r] {
+		for _, b := range w.programs.Of(r) {
 			for _, f := range b.Writers() {
 				writers = append(writers, f)
 				isCounted[f.Name] = isCounted[f.Name] || reportsSnapshots(b.Raft)

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"raftsim/internal/dev/testlevel"
-	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
@@ -18,10 +17,10 @@ import (
 // An upgrade and its rollback change the arguments and the files of a server.
 func TestTextsFollowTheBuild(t *testing.T) {
 	s := systemOf(t, "", "#server", `args = ["${before v2.0.0 old}", "${since v2.0.0 new}"]`+"\n"+`files = { "/etc/conf" = "${since v2.0.0 new} file" }`)
-	r := s.file.Servers[0]
-	old, newer := *s.binaries[r][0], *s.binaries[r][1]
+	r := s.File.Servers[0]
+	old, newer := *s.Of(r)[0], *s.Of(r)[1]
 	old.Version, newer.Version = "v1.9.0", "v2.0.0"
-	s.binaries[r] = []*native.Binary{&old, &newer}
+	giveServers(s, &old, &newer)
 	run := play(t, s, "upgrade #0 = at 400ms for 10ms forward", "upgrade #1 = at 1.1s for 10ms back")
 	run.ends(t, "", "")
 	for part, want := range map[string]int{`arguments ["old"], ID=, conf " file"`: 2, `arguments ["new"], ID=, conf "new file"`: 1} {
@@ -34,10 +33,10 @@ func TestTextsFollowTheBuild(t *testing.T) {
 // withOlderUpgrade returns a system whose first build is v2.0.0, and whose key upgrade names v1.9.0.
 func withOlderUpgrade(t *testing.T) *System {
 	s := systemOf(t, "", "#server", `args = ["${before v2.0.0 old}", "${since v2.0.0 new}"]`)
-	r := s.file.Servers[0]
-	newer, old := *s.binaries[r][0], *s.binaries[r][1]
+	r := s.File.Servers[0]
+	newer, old := *s.Of(r)[0], *s.Of(r)[1]
 	newer.Version, old.Version, r.Builds[1].Version = "v2.0.0", "v1.9.0", "v1.9.0"
-	s.binaries[r] = []*native.Binary{&newer, &old}
+	giveServers(s, &newer, &old)
 	return s
 }
 
@@ -61,11 +60,11 @@ func TestOnlyALineExchangesTheBuilds(t *testing.T) {
 
 func TestSeedsUpgradeFromAnOlderRelease(t *testing.T) {
 	older, byFlag, usual := withOlderUpgrade(t), withOlderUpgrade(t), systemOf(t, "")
-	byFlag.file.Choices = clusterfile.Choices{clusterfile.FlagUpgrade: "v1.9.0"}
+	byFlag.File.Choices = clusterfile.Choices{clusterfile.FlagUpgrade: "v1.9.0"}
 	hasLine := func(c *scenarios.Case) bool { return slices.ContainsFunc(c.Overrides, nemesis.IsOlderFirstLine) }
 	seen := map[bool]bool{}
 	for seed := uint64(1); seed <= 40; seed++ {
-		upgrades := nemesis.Of(older.file, seed, nemesis.WayOf(older.file, seed)).Has("upgrade")
+		upgrades := nemesis.Of(older.File, seed, nemesis.WayOf(older.File, seed)).Has("upgrade")
 		seen[upgrades] = true
 		if hasLine(older.makeMixed(seed)) != upgrades {
 			t.Errorf("seed %d: the line does not follow the upgrade, which is %v", seed, upgrades)
@@ -83,7 +82,7 @@ func TestSeedsUpgradeFromAnOlderRelease(t *testing.T) {
 func TestCoverageDoesNotHideAnUpgradeToTheSameProgram(t *testing.T) {
 	testlevel.Costly(t, "builds programs")
 	for upgrade, same := range map[string]bool{`package = "program"`: true, `tags = ["second"]`: false} {
-		s := &System{file: mustParse(t, strings.Replace(testFile, `tags = ["second"]`, upgrade, 1))}
+		s := systemFor(mustParse(t, strings.Replace(testFile, `tags = ["second"]`, upgrade, 1)))
 		s.Cover("")
 		if err := s.Compile(t.Context()); err != nil {
 			t.Fatal(err)

@@ -23,3 +23,6 @@ func (w *Watch) FindRace(report string) {
 	v.Against, v.Fingerprint.Calls = checker.Evidence{Kind: kind.Panicked, Node: v.Node}, race.Calls()
 	w.config.Journal.Add(v)
 }
+
+// RuleNoExit is broken by a server that cannot end after SIGTERM.
+const RuleNoExit = "no-exit-after-sigterm"

@@ -10,10 +10,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	"raftsim/internal/run/contract"
 	"raftsim/internal/run/disk"
 	"raftsim/internal/run/kind"
-	"raftsim/internal/run/machinecopy"
 	"raftsim/sim"
 )
 

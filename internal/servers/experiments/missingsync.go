@@ -14,17 +14,12 @@ package experiments
 // The name leaves out lines, and wrappers such as vfs.File.Write, so that it outlasts most edits.
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"slices"
-	"sync"
 
 	"raftsim/checker"
-	"raftsim/faults"
 	"raftsim/internal/check/names"
 	"raftsim/internal/engine/linux/files"
-	"raftsim/internal/run/contract"
 	"raftsim/internal/servers/workload"
 	"raftsim/sim"
 )
@@ -339,4 +334,3 @@ func (r *Run) addCauses() error {
 	o.Violations = slices.Concat(o.Violations, e.further)
 	return nil
 }
-

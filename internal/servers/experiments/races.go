@@ -5,13 +5,11 @@ package experiments
 // hold in placebo trials (placebos.go), which begin that round some milliseconds later.
 
 import (
-	"errors"
 	"slices"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	"raftsim/internal/run/contract"
 	"raftsim/internal/servers/exits"
 	"raftsim/internal/servers/holds"
 	"raftsim/internal/servers/nemesis"

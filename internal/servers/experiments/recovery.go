@@ -9,7 +9,6 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/engine/linux/files"
-	"raftsim/internal/run/stage"
 	"raftsim/sim"
 )
 

@@ -1,17 +1,11 @@
 package experiments
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/engine/linux/files"
-	"raftsim/internal/run/contract"
 	"raftsim/internal/servers/nemesis"
-	"raftsim/internal/servers/workload"
-	"raftsim/sim"
 )
 
 // One of these ends the text of a violation that the disk model posix may have caused. The run with ext4 can
@@ -98,4 +92,3 @@ func noteOnModel(found checker.Violation, onExt4 []checker.Violation, decided bo
 	}
 	return ""
 }
-

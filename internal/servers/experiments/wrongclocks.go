@@ -5,13 +5,11 @@ package experiments
 // (placebos.go) move the clocks of these faults by some milliseconds.
 
 import (
-	"errors"
+	"math"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	"raftsim/internal/run/contract"
-	"raftsim/sim"
 )
 
 const needsClock = ` (this case does not break this rule with true clocks. If the server relies on its clocks, as a lease does, add "clock" and "suspend" to except under [faults], and leave them out of --faults)`
@@ -65,7 +63,6 @@ func (s *clockSearch) needsWrongClock(v Shown) bool {
 	failsWith := func(placebo int) bool { return s.try(ClockTrial{placebo: placebo}).has(v) }
 	return passesWithout(0) && outlastsPlacebos(passesWithout, failsWith)
 }
-
 
 // try makes each trial once.
 func (s *clockSearch) try(t ClockTrial) tried {

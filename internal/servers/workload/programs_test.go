@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/run/counters"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )
@@ -36,10 +37,11 @@ func runnerWith(t *testing.T, options scenarios.RunOptions, folder string, serve
 			t.Fatal(err)
 		}
 	}
-	file, err := cluster.LoadFile(folder)
+	file, err := programs.LoadFile(folder)
 	check(err)
-	system, err := cluster.NewSystem(file, serverArgs...)
+	set, err := programs.New(file, serverArgs...)
 	check(err)
+	system := cluster.NewSystem(set)
 	check(system.Compile(t.Context()))
 	cat, err := scenarios.NewCatalogue(system.Scenarios()...)
 	check(err)
@@ -85,7 +87,7 @@ func TestExamples(t *testing.T) {
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(filepath.Dir(file)), func(t *testing.T) {
-			f, err := cluster.LoadFile(file)
+			f, err := programs.LoadFile(file)
 			if err != nil {
 				t.Fatal(err)
 			}

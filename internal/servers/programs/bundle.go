@@ -1,4 +1,4 @@
-package cluster
+package programs
 
 // A system gets all that needs the go command from a supplier. A bundle has the results of one, by their sources.
 
@@ -26,7 +26,7 @@ type supplier interface {
 	types(ctx context.Context, client int, w grpcclient.Wanted, server build.Source) ([]byte, error)
 }
 
-func (s *System) supplies() supplier { return cmp.Or[supplier](s.supplier, compiler{}) }
+func (s *Set) supplies() supplier { return cmp.Or[supplier](s.supplier, compiler{}) }
 
 // compiler is the supplier that runs the go command.
 type compiler struct{}
@@ -46,7 +46,7 @@ type Packed struct {
 	Path          string // of the file on the machine of the build; the folders of the sources begin with it
 	PathFlag      []string
 	Text          bundle.Hash
-	Flags         []string // see System.Flags
+	Flags         []string // see Set.Flags
 	Race, Cover   bool     // it has these builds too
 	CoverPackages string
 	Programs      map[string]bundle.Program // by keyOf
@@ -81,14 +81,14 @@ type packer struct {
 }
 
 // Pack compiles the system into a bundle. A system with the race detector or with coverage also gets the builds without them.
-func (s *System) Pack(ctx context.Context, w *bundle.Writer) error {
-	text, err := os.ReadFile(s.file.Path)
+func (s *Set) Pack(ctx context.Context, w *bundle.Writer) error {
+	text, err := os.ReadFile(s.File.Path)
 	if err != nil {
 		return err
 	}
-	first := s.file.UnderTest()[0].Builds[0]
+	first := s.File.UnderTest()[0].Builds[0]
 	p := &packer{writer: w, added: map[string]bool{}, modules: map[string]string{}, Packed: Packed{
-		Path: s.file.Path, PathFlag: s.pathFlag, Text: w.Add(s.file.Name(), text),
+		Path: s.File.Path, PathFlag: s.pathFlag, Text: w.Add(s.File.Name(), text),
 		Race: first.Race, Cover: first.Cover, CoverPackages: first.CoverPackages,
 		Programs: map[string]bundle.Program{}, Types: map[string]bundle.Hash{}, Generated: map[string]bool{},
 	}}
@@ -121,9 +121,9 @@ func (s *System) Pack(ctx context.Context, w *bundle.Writer) error {
 	return nil
 }
 
-func (p *packer) add(ctx context.Context, s *System) error {
+func (p *packer) add(ctx context.Context, s *Set) error {
 	var keys []string
-	for _, r := range s.file.Roles {
+	for _, r := range s.File.Roles {
 		for _, source := range r.Builds {
 			keys = append(keys, keyOf(source))
 		}
@@ -135,13 +135,13 @@ func (p *packer) add(ctx context.Context, s *System) error {
 	return p.compile(ctx, s)
 }
 
-func (p *packer) compile(ctx context.Context, s *System) error {
+func (p *packer) compile(ctx context.Context, s *Set) error {
 	s.supplier = p
 	return s.Compile(ctx)
 }
 
 // addFirstCovered adds the builds that --cover needs if --faults permits no upgrade.
-func (p *packer) addFirstCovered(ctx context.Context, s *System) error {
+func (p *packer) addFirstCovered(ctx context.Context, s *Set) error {
 	if !s.CoversUpgrade() {
 		return nil
 	}
@@ -149,7 +149,7 @@ func (p *packer) addFirstCovered(ctx context.Context, s *System) error {
 	if err != nil {
 		return err
 	}
-	other.Progress, other.file.Survives = s.Progress, nil
+	other.Progress, other.File.Survives = s.Progress, nil
 	other.Cover(p.CoverPackages)
 	return p.compile(ctx, other)
 }
@@ -213,11 +213,11 @@ func (b *Bundled) LoadFile() (*clusterfile.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	return clusterfile.ParseWithoutSource(b.Path, text, faultsOfFiles())
+	return clusterfile.ParseWithoutSource(b.Path, text, Faults())
 }
 
 // Use makes Compile take the programs from a bundle. Seed files then name the cluster.toml of its source.
-func (s *System) Use(b *Bundled) { s.supplier, s.pathFlag = b, b.PathFlag }
+func (s *Set) Use(b *Bundled) { s.supplier, s.pathFlag = b, b.PathFlag }
 
 func (*Bundled) module(c *clusterfile.RequestClient) (string, error) { return moduleName(c), nil }
 

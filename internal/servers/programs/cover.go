@@ -1,4 +1,4 @@
-package cluster
+package programs
 
 // A profile counts one version of the source, because two versions have the same files with other lines.
 
@@ -15,8 +15,8 @@ import (
 
 // Cover makes Compile give Go's coverage to the build under test. packages has patterns of the go command with commas,
 // or is "" for the module under test.
-func (s *System) Cover(packages string) {
-	for _, r := range s.file.UnderTest() {
+func (s *Set) Cover(packages string) {
+	for _, r := range s.File.UnderTest() {
 		r.Builds[0].Cover, r.Builds[0].CoverPackages = true, packages
 	}
 }
@@ -26,20 +26,20 @@ func isCovered(r *clusterfile.Role) bool {
 }
 
 // CoversUpgrade reports whether Compile has given the coverage to the build of an upgrade.
-func (s *System) CoversUpgrade() bool {
-	return slices.ContainsFunc(s.file.Servers, func(r *clusterfile.Role) bool { return len(r.Builds) > 1 && r.Builds[1].Cover })
+func (s *Set) CoversUpgrade() bool {
+	return slices.ContainsFunc(s.File.Servers, func(r *clusterfile.Role) bool { return len(r.Builds) > 1 && r.Builds[1].Cover })
 }
 
 // SkipsUpgrade reports whether the file has a second build that no run may start.
-func (s *System) SkipsUpgrade() bool {
-	return s.file.Upgrades() && !slices.Contains(s.file.Survives, "upgrade")
+func (s *Set) SkipsUpgrade() bool {
+	return s.File.Upgrades() && !slices.Contains(s.File.Survives, "upgrade")
 }
 
 // moveCover moves the coverage to the builds of the upgrade, if they are under test. Only a compiled first build tells its version.
-func (s *System) moveCover(ctx context.Context) error {
-	kinds := s.file.UnderTest()
+func (s *Set) moveCover(ctx context.Context) error {
+	kinds := s.File.UnderTest()
 	at := slices.IndexFunc(kinds, func(r *clusterfile.Role) bool { return len(r.Builds) > 1 && r.Builds[0].Cover })
-	if at < 0 || !slices.Contains(s.file.Survives, "upgrade") {
+	if at < 0 || !slices.Contains(s.File.Survives, "upgrade") {
 		return nil
 	}
 	upgraded := kinds[at]
@@ -58,7 +58,7 @@ func (s *System) moveCover(ctx context.Context) error {
 }
 
 // testsUpgrade reports whether the second build of a kind is the one under test. The user's own code goes before a published version.
-func (s *System) testsUpgrade(r *clusterfile.Role, first *native.Binary) bool {
+func (s *Set) testsUpgrade(r *clusterfile.Role, first *native.Binary) bool {
 	second := r.Builds[1]
 	firstIsOwn := first.Binary == "" && (first.Version == "" || r.Builds[0].Checkout != "")
 	if second.Binary != "" || firstIsOwn && second.Version != "" {
@@ -68,9 +68,9 @@ func (s *System) testsUpgrade(r *clusterfile.Role, first *native.Binary) bool {
 }
 
 // hashUncovered builds each program that has coverage and an upgrade again, without coverage. Only that hash can equal the other build's.
-func (s *System) hashUncovered(ctx context.Context) error {
+func (s *Set) hashUncovered(ctx context.Context) error {
 	s.uncovered = map[*native.Binary]string{}
-	for _, r := range s.file.UnderTest() {
+	for _, r := range s.File.UnderTest() {
 		for i, source := range r.Builds {
 			if !source.Cover || len(r.Builds) == 1 {
 				continue
@@ -85,19 +85,19 @@ func (s *System) hashUncovered(ctx context.Context) error {
 	return nil
 }
 
-func (s *System) compileUncovered(ctx context.Context, r *clusterfile.Role, source build.Source) (*native.Binary, error) {
+func (s *Set) compileUncovered(ctx context.Context, r *clusterfile.Role, source build.Source) (*native.Binary, error) {
 	source.Cover, source.CoverPackages = false, ""
-	b, err := s.compile(ctx, r.Name, withHooks(s.file, r, source))
+	b, err := s.compile(ctx, r.Name, withHooks(s.File, r, source))
 	if err != nil {
-		return nil, fmt.Errorf("%s:%d: %s: %w", s.file.Path, r.Line, r.Name, err)
+		return nil, fmt.Errorf("%s:%d: %s: %w", s.File.Path, r.Line, r.Name, err)
 	}
 	return b, nil
 }
 
 // Coverage returns what the runs have reached since Cover and Compile.
-func (s *System) Coverage() (*coverage.Result, error) {
+func (s *Set) Coverage() (*coverage.Result, error) {
 	var programs []*coverage.Program
-	for _, r := range s.file.UnderTest() {
+	for _, r := range s.File.UnderTest() {
 		for _, system := range s.compiledRuntimes() {
 			for _, b := range system.binaries[r] {
 				if b.Coverage != nil {

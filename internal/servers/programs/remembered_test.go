@@ -1,4 +1,4 @@
-package cluster
+package programs
 
 import (
 	"fmt"
@@ -38,10 +38,10 @@ func TestSeedFilesKeepTheMeaningOfChoices(t *testing.T) {
 		"--server-version=v1.0.0 --upgrade-version=v1.1": "[--server-version=v1.0.0 --upgrade-version=v1.1.7]",
 	} {
 		f := withFlags(t, flags)
-		s := &System{file: f, binaries: map[*clusterfile.Role][]*native.Binary{f.Servers[0]: {{Executable: program.Executable{Version: "v1.0.1-0.20270101000000-0123456789ab"}}, {Executable: program.Executable{Version: "v1.1.7"}}}}}
+		s := &Set{File: f, binaries: map[*clusterfile.Role][]*native.Binary{f.Servers[0]: {{Executable: program.Executable{Version: "v1.0.1-0.20270101000000-0123456789ab"}}, {Executable: program.Executable{Version: "v1.1.7"}}}}}
 		s.settleVersions()
-		if fmt.Sprint(s.Describe().Flags) != want {
-			t.Errorf("%s: a seed file has %v, want %s", flags, s.Describe().Flags, want)
+		if fmt.Sprint(s.Remembered()) != want {
+			t.Errorf("%s: a seed file has %v, want %s", flags, s.Remembered(), want)
 		}
 	}
 }
@@ -53,6 +53,15 @@ func withFlags(t *testing.T, flags string) *clusterfile.File {
 	if err == nil {
 		err = f.Choose(choices)
 	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
+func mustParse(t *testing.T, text string) *clusterfile.File {
+	t.Helper()
+	f, err := clusterfile.Parse("cluster.toml", []byte(text), Faults())
 	if err != nil {
 		t.Fatal(err)
 	}

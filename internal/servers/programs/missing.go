@@ -1,4 +1,4 @@
-package cluster
+package programs
 
 import (
 	"fmt"
@@ -11,14 +11,12 @@ import (
 	"raftsim/internal/engine/native"
 )
 
-// missingFiles is startAdvice for all servers and steps.
-func (s *System) missingFiles() string { return s.startAdvice(s.allBinaries()...) }
-
-func (s *System) allBinaries() (all []*native.Binary) {
-	for _, r := range s.file.Roles {
+// All returns the programs of all roles and steps.
+func (s *Set) All() (all []*native.Binary) {
+	for _, r := range s.File.Roles {
 		all = append(all, s.binaries[r]...)
 	}
-	for _, step := range s.file.Steps {
+	for _, step := range s.File.Steps {
 		if b := s.stepBinaries[step]; b != nil {
 			all = append(all, b)
 		}
@@ -26,13 +24,13 @@ func (s *System) allBinaries() (all []*native.Binary) {
 	return all
 }
 
-// startAdvice says what binaries that do not start may lack, or returns "".
-func (s *System) startAdvice(binaries ...*native.Binary) string {
+// StartAdvice says what binaries that do not start may lack, or returns "".
+func (s *Set) StartAdvice(binaries ...*native.Binary) string {
 	var refused []string
 	for _, b := range binaries {
 		refused = append(refused, b.Refused()...)
 	}
-	advice := s.includeAdvice(binaries...)
+	advice := s.IncludeAdvice(binaries...)
 	if refused != nil {
 		slices.Sort(refused)
 		advice += " The simulator refused these calls, which many programs can do without: " + strings.Join(slices.Compact(refused), ", ") + "."
@@ -40,15 +38,15 @@ func (s *System) startAdvice(binaries ...*native.Binary) string {
 	return strings.TrimSpace(advice)
 }
 
-// includeAdvice names files that binaries have looked for in vain, or returns "". It depends on this machine, so it
+// IncludeAdvice names files that binaries have looked for in vain, or returns "". It depends on this machine, so it
 // must stay out of findings and records.
-func (s *System) includeAdvice(binaries ...*native.Binary) string {
+func (s *Set) IncludeAdvice(binaries ...*native.Binary) string {
 	const mostNamed = 8
 	var missed, quoted []string
 	for _, b := range binaries {
 		missed = append(missed, b.Missed()...)
 	}
-	for _, name := range image.Includable(filepath.Dir(s.file.Path), missed) {
+	for _, name := range image.Includable(filepath.Dir(s.File.Path), missed) {
 		quoted = append(quoted, strconv.Quote(name))
 	}
 	if quoted == nil {

@@ -1,4 +1,4 @@
-package cluster
+package programs
 
 import (
 	"context"
@@ -43,8 +43,8 @@ func TestCoverChoosesTheBuildUnderTest(t *testing.T) {
 		{keys: "dir = 'old'\nupgrade = { dir = '.' }\n" + other + "dir = 'old'", want: "[false true false]"},
 		{keys: "dir = 'old'\nupgrade = { dir = '.' }\n" + other, want: "[false true true]"},
 	} {
-		s := &System{file: mustParse(t, "version = 1\n"+server+c.keys+client), supplier: versionSupplier{ofGoMod: c.ofGoMod}}
-		if err := s.file.Choose(c.flags); err != nil {
+		s := &Set{File: mustParse(t, "version = 1\n"+server+c.keys+client), supplier: versionSupplier{ofGoMod: c.ofGoMod}}
+		if err := s.File.Choose(c.flags); err != nil {
 			t.Fatal(err)
 		}
 		s.Cover("")
@@ -52,7 +52,7 @@ func TestCoverChoosesTheBuildUnderTest(t *testing.T) {
 			t.Fatal(err)
 		}
 		var covered []bool
-		for _, r := range s.file.UnderTest() {
+		for _, r := range s.File.UnderTest() {
 			for _, source := range r.Builds {
 				covered = append(covered, source.Cover)
 			}

@@ -1,4 +1,4 @@
-package cluster
+package programs
 
 import (
 	"context"
@@ -16,10 +16,10 @@ import (
 // WithServersFrom returns the system with its servers built in other folders, such as those of an old commit. The
 // file and the clients stay as they are, because an old commit may lack them. A server with a version stays, too.
 // folder returns the other folder for one of today.
-func (s *System) WithServersFrom(folder func(string) (string, error)) (*System, error) {
-	f, err := LoadFile(s.file.Path)
+func (s *Set) WithServersFrom(folder func(string) (string, error)) (*Set, error) {
+	f, err := LoadFile(s.File.Path)
 	if err == nil {
-		err = f.Choose(s.file.Choices)
+		err = f.Choose(s.File.Choices)
 	}
 	if err != nil {
 		return nil, err
@@ -45,12 +45,12 @@ func (s *System) WithServersFrom(folder func(string) (string, error)) (*System, 
 			}
 		}
 	}
-	return NewSystem(f, s.serverArgs...)
+	return New(f, s.ServerArgs...)
 }
 
 // Version returns the version of the system under test. It is "" before Compile, and for a local folder without one.
-func (s *System) Version() string {
-	if binaries := s.binaries[s.file.UnderTest()[0]]; binaries != nil {
+func (s *Set) Version() string {
+	if binaries := s.binaries[s.File.UnderTest()[0]]; binaries != nil {
 		return binaries[0].Version
 	}
 	return ""
@@ -58,24 +58,24 @@ func (s *System) Version() string {
 
 // settleVersions replaces a choice such as a branch or "v1.2" by the version of its build. That name can mean another
 // commit on another day or machine, so seed files must not remember it.
-func (s *System) settleVersions() {
-	binaries, settled := s.binaries[s.file.UnderTest()[0]], maps.Clone(s.file.Choices)
+func (s *Set) settleVersions() {
+	binaries, settled := s.binaries[s.File.UnderTest()[0]], maps.Clone(s.File.Choices)
 	for flag, b := range map[string]*native.Binary{clusterfile.FlagVersion: binaries[0], clusterfile.FlagUpgrade: binaries[len(binaries)-1]} {
 		if name := settled[flag]; name != "" && name != clusterfile.AsInFile && build.ReleaseOf(name) == nil && b.Version != "" {
 			settled[flag] = b.Version
 		}
 	}
-	s.file.Choices = settled
+	s.File.Choices = settled
 }
 
 // Inputs returns the file, and the local files and folders from which its programs are built.
-func (s *System) Inputs(ctx context.Context) ([]string, error) {
-	name, err := filepath.Abs(s.file.Path)
+func (s *Set) Inputs(ctx context.Context) ([]string, error) {
+	name, err := filepath.Abs(s.File.Path)
 	if err != nil {
 		return nil, err
 	}
 	all := []string{name}
-	for _, r := range s.file.Roles {
+	for _, r := range s.File.Roles {
 		if r.Requests != nil { // the command has its program
 			continue
 		}

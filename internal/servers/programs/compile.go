@@ -1,4 +1,4 @@
-package cluster
+package programs
 
 // This file builds the programs that no table names as its package: the clients for requests, and the commands of steps.
 
@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"sync"
 	"time"
 
 	"raftsim/internal/engine/build"
@@ -16,15 +15,16 @@ import (
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
 	"raftsim/internal/servers/requests"
+	"raftsim/internal/servers/workload"
 )
 
 // describeTypes checks the requests of gRPC, and keeps the types for their clients.
-func (s *System) describeTypes(ctx context.Context) error {
+func (s *Set) describeTypes(ctx context.Context) error {
 	var clients []*clusterfile.RequestClient
-	for _, r := range s.file.Roles {
+	for _, r := range s.File.Roles {
 		clients = append(clients, r.Requests)
 	}
-	for _, step := range s.file.Steps {
+	for _, step := range s.File.Steps {
 		clients = append(clients, step.Client)
 	}
 	s.types = map[*clusterfile.Types]string{}
@@ -37,7 +37,7 @@ func (s *System) describeTypes(ctx context.Context) error {
 				s.Progress("gRPC types", build.Progress{})
 			}
 		})
-		types, err := s.supplies().types(ctx, i, c.Types.Wanted, s.file.UnderTest()[0].Builds[0])
+		types, err := s.supplies().types(ctx, i, c.Types.Wanted, s.File.UnderTest()[0].Builds[0])
 		stop()
 		if err != nil {
 			return c.Types.Locate(err)
@@ -55,9 +55,8 @@ func moduleOf(c *clusterfile.RequestClient) (string, error) {
 	return build.WriteModule(requests.Source())
 }
 
-func (s *System) compileSteps(ctx context.Context) error {
-	f := s.file
-	s.stepBinaries, s.firstDisks = map[*clusterfile.Step]*native.Binary{}, new(sync.Map)
+func (s *Set) compileSteps(ctx context.Context) (map[*clusterfile.Step]*native.Binary, error) {
+	f, binaries := s.File, map[*clusterfile.Step]*native.Binary{}
 	for _, step := range f.Steps {
 		var err error
 		source := build.Source{Env: []string{"GOWORK=off"}}
@@ -74,16 +73,16 @@ func (s *System) compileSteps(ctx context.Context) error {
 			source.Binary = ""
 		}
 		if err == nil {
-			s.stepBinaries[step], err = s.compile(ctx, "step", source)
+			binaries[step], err = s.compile(ctx, "step", source)
 		}
 		if err != nil {
-			return fmt.Errorf("%s:%d: step: %w", f.Path, step.Line, err)
+			return nil, fmt.Errorf("%s:%d: step: %w", f.Path, step.Line, err)
 		}
 	}
-	return nil
+	return binaries, nil
 }
 
-func (s *System) compile(ctx context.Context, name string, source build.Source) (*native.Binary, error) {
+func (s *Set) compile(ctx context.Context, name string, source build.Source) (*native.Binary, error) {
 	if s.Progress != nil {
 		source.Progress = func(p build.Progress) { s.Progress(name, p) }
 	}
@@ -95,17 +94,9 @@ func (s *System) compile(ctx context.Context, name string, source build.Source) 
 	return b, err
 }
 
-// binaryOf returns the program of a step.
-func (s *System) binaryOf(step *clusterfile.Step, server *node) *native.Binary {
-	if b := s.stepBinaries[step]; b != nil {
-		return b
-	}
-	return s.binaries[server.role][server.source()]
-}
-
 // hashCommands adds the commands of steps to a hash. They are a part of the system under test.
-func (s *System) hashCommands(hash io.Writer) {
-	for _, step := range s.file.Steps {
+func (s *Set) hashCommands(hash io.Writer) {
+	for _, step := range s.File.Steps {
 		if b := s.stepBinaries[step]; b != nil && step.Client == nil {
 			fmt.Fprintln(hash, b.Hash)
 		}
@@ -118,4 +109,16 @@ func buildAndOpen(ctx context.Context, source build.Source) (*native.Binary, err
 		return nil, err
 	}
 	return native.Open(executable)
+}
+
+// compileBulk builds the program that stands for all further bulk clients with requests.
+func (s *Set) compileBulk(ctx context.Context) (err error) {
+	r := s.File.RoleOf(workload.FirstBulkClient, 0)
+	if r.Requests == nil || r.Requests.GRPC || s.runtime1 {
+		return nil
+	}
+	source := r.Builds[0]
+	source.Package, source.Tags = "./"+requests.BulkProgram, []string{requests.BulkProgram}
+	s.bulkBinary, err = s.compile(ctx, r.Name+" for bulk writes", source)
+	return err
 }

@@ -1,6 +1,6 @@
-package cluster
-
-// A run without faults that fails usually has a wrong cluster.toml. This file finds the usual mistakes in its record.
+// Package advice finds the usual mistakes of a cluster.toml in the record of a run without faults. If such a run fails, the file
+// is usually wrong.
+package advice
 
 import (
 	"cmp"
@@ -14,19 +14,17 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/exits"
+	"raftsim/internal/servers/programs"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
 
-// Advice says what the record of a run without faults shows about the setup, and what usually helps. For a run
+// On says what the record of a run without faults shows about the setup, and what usually helps. For a run
 // that passes, it only quotes the answers that fit no rule of the file, if they are many, and inspections that all fail.
-func Advice(r *record.Record) []string { return advice(r, clusterfile.FileName) }
-
-// Advice is the function Advice with the name of the system's file, and with the files that its binaries lack.
-func (s *System) Advice(r *record.Record) []string {
-	all := advice(r, s.file.Name())
+func On(r *record.Record, s *programs.Set) []string {
+	all := advice(r, s.File.Name())
 	if len(r.Findings) > 0 && mayLackFiles(r) {
-		all = append(all, nonEmpty(s.missingFiles())...)
+		all = append(all, nonEmpty(s.StartAdvice(s.All()...))...)
 	}
 	return all
 }
@@ -73,7 +71,7 @@ func nonEmpty(texts ...string) []string {
 
 // unseenLeader says that the key leads has matched no line.
 func unseenLeader(r *record.Record, file string) string {
-	at := slices.IndexFunc(r.Events, func(e record.Event) bool { return e.Kind == kindLeaderless })
+	at := slices.IndexFunc(r.Events, func(e record.Event) bool { return e.Kind == KindLeaderless })
 	if at < 0 {
 		return ""
 	}
@@ -119,7 +117,7 @@ func closedPort(r *record.Record) string {
 		d := door{e.Proc, e.Int("epoch") % dialledPorts}
 		_, late := listens[e.Proc]
 		switch {
-		case e.Kind == kindListens:
+		case e.Kind == KindListens:
 			listens[e.Proc] = e.Ints("ports")
 		case e.Kind == kind.Sent && e.Str("type") == "accept":
 			opened[d] = true
@@ -135,7 +133,7 @@ func closedPort(r *record.Record) string {
 	if slices.Contains(listens[d.server], d.port) {
 		return fmt.Sprintf("%s listens at port %d only on the loopback address, which other machines cannot reach. Let it listen at ${address} or 0.0.0.0.", d.server, d.port)
 	}
-	return fmt.Sprintf("Other machines dial port %d of %s, but it listens at %s. Correct the port in args, or in the clients. %s", d.port, d.server, portWords(listens[d.server]), askAdvice)
+	return fmt.Sprintf("Other machines dial port %d of %s, but it listens at %s. Correct the port in args, or in the clients. %s", d.port, d.server, PortWords(listens[d.server]), askAdvice)
 }
 
 // serversApart names the servers that do not seem to be in the cluster.
@@ -143,7 +141,7 @@ func serversApart(r *record.Record) string {
 	var running []string
 	talks := make(map[string]bool)
 	for _, e := range r.Events {
-		if e.Kind == kindListens {
+		if e.Kind == KindListens {
 			running = append(running, e.Proc)
 		}
 		from, hasData := e.Str("from"), e.Str("type") == "data" || e.Str("type") == "datagram"
@@ -270,4 +268,19 @@ func writes(a checker.Account, value string) bool {
 		step, _ := element.([]any)
 		return slices.Contains(step, any(value))
 	})
+}
+
+// KindListens is the event of each server that runs when the faults end. Values: ports (of TCP).
+const KindListens = "listens"
+
+// KindLeaderless is the event of a run in which no server has written the line of the key leads by the end of the faults.
+const KindLeaderless = "leaderless"
+
+// PortWords lists TCP ports.
+func PortWords(ports []int64) string {
+	var words []string
+	for _, port := range ports {
+		words = append(words, fmt.Sprint("port ", port))
+	}
+	return cmp.Or(strings.Join(words, ", "), "no TCP port")
 }

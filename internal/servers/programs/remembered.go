@@ -1,4 +1,4 @@
-package cluster
+package programs
 
 import (
 	"path/filepath"
@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/nemesis"
 )
 
 // Seed files remember these flags besides the Choices.
@@ -16,10 +17,15 @@ const (
 )
 
 // LoadFile reads a cluster.toml, or that of a folder. Its error is a *scenarios.FileError.
-func LoadFile(name string) (*clusterfile.File, error) { return clusterfile.Load(name, faultsOfFiles()) }
+func LoadFile(name string) (*clusterfile.File, error) { return clusterfile.Load(name, Faults()) }
 
-// Open returns the system of a file with flags in the form of [System.Flags].
-func Open(path string, flags []string) (*System, error) {
+// Faults has the names that a cluster.toml may use for faults.
+func Faults() clusterfile.Faults {
+	return clusterfile.Faults{Names: nemesis.FaultNames(), Check: nemesis.CheckFault}
+}
+
+// Open returns the system of a file with flags in the form of [Set.Flags].
+func Open(path string, flags []string) (*Set, error) {
 	file, err := LoadFile(path)
 	if err != nil {
 		return nil, err
@@ -32,29 +38,32 @@ func Open(path string, flags []string) (*System, error) {
 	if err := file.Choose(choices); err != nil {
 		return nil, err
 	}
-	return NewSystem(file, serverArgs...)
+	return New(file, serverArgs...)
 }
 
 // Flags returns the flags that make the system from its file, each as FLAG=VALUE on one line.
-func (s *System) Flags() []string {
-	flags := s.file.Flags()
-	for _, argument := range s.serverArgs {
+func (s *Set) Flags() []string {
+	flags := s.File.Flags()
+	for _, argument := range s.ServerArgs {
 		flags = append(flags, FlagLine(FlagServerArg, argument))
 	}
 	return flags
 }
 
+// Remembered returns all flags that a seed file has.
+func (s *Set) Remembered() []string { return slices.Concat(s.pathFlag, s.Flags()) }
+
 // Arguments returns the flags with which a command in the current folder makes the system, each as FLAG=VALUE. A value that
 // FlagLine must quote leaves its flag without a value.
-func (s *System) Arguments() []string {
-	all := slices.Concat(s.pathFlag, s.Flags())
+func (s *Set) Arguments() []string {
+	all := s.Remembered()
 	if s.pathFlag == nil {
 		all = slices.Insert(all, 0, FlagCluster+"=.")
 	}
 	for i, line := range all {
 		switch flag, value, _ := strings.Cut(line, "="); {
 		case flag == clusterfile.FlagCheckout: // in Flags, it begins at the folder of the file
-			all[i] = flag + "=" + s.file.Choices[flag]
+			all[i] = flag + "=" + s.File.Choices[flag]
 		case strings.HasPrefix(value, `"`):
 			all[i] = flag
 		}
@@ -63,12 +72,12 @@ func (s *System) Arguments() []string {
 }
 
 // ArgumentsAnywhere is Arguments for a command in any folder.
-func (s *System) ArgumentsAnywhere() []string {
+func (s *Set) ArgumentsAnywhere() []string {
 	all := s.Arguments()
 	for i, line := range all {
 		flag, path, _ := strings.Cut(line, "=")
 		if flag == FlagCluster {
-			path = s.file.Path
+			path = s.File.Path
 		}
 		if absolute, err := filepath.Abs(path); err == nil && (flag == FlagCluster || flag == clusterfile.FlagCheckout) {
 			all[i] = flag + "=" + absolute
@@ -79,7 +88,7 @@ func (s *System) ArgumentsAnywhere() []string {
 
 // RememberPath makes the seed files of the system name its file by this path, unless that is ./cluster.toml. A path below
 // the current folder becomes relative, so that it also holds on other machines. Any other becomes absolute.
-func (s *System) RememberPath(path string) {
+func (s *Set) RememberPath(path string) {
 	here, _ := filepath.Abs(".")
 	path, _ = filepath.Abs(path)
 	if below, err := filepath.Rel(here, path); err == nil && filepath.IsLocal(below) {

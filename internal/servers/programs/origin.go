@@ -1,4 +1,4 @@
-package cluster
+package programs
 
 import (
 	"cmp"
@@ -14,10 +14,10 @@ import (
 )
 
 // Origin returns the origin of the server under test, at the time of Compile.
-func (s *System) Origin() origin.Origin { return s.origin }
+func (s *Set) Origin() origin.Origin { return s.origin }
 
-func (s *System) readOrigin() {
-	role := s.file.UnderTest()[0]
+func (s *Set) readOrigin() {
+	role := s.File.UnderTest()[0]
 	source, binary := role.Builds[0], s.binaries[role][0]
 	dir := source.Dir
 	if strings.HasPrefix(source.Package, ".") && filepath.Ext(source.Package) != ".go" {
@@ -31,18 +31,18 @@ func (s *System) readOrigin() {
 }
 
 // executables returns the compiled programs, in the order of the file.
-func (s *System) executables() (all []*program.Executable) {
-	for _, b := range s.allBinaries() {
+func (s *Set) executables() (all []*program.Executable) {
+	for _, b := range s.All() {
 		all = append(all, &b.Executable)
 	}
 	return all
 }
 
 // HasC reports whether the file gives a server cgo or a binary.
-func (s *System) HasC() bool {
-	for _, r := range s.file.Roles {
+func (s *Set) HasC() bool {
+	for _, r := range s.File.Roles {
 		for _, source := range r.Builds {
-			if !slices.Contains(s.file.Clients, r) && source.HasC(context.Background()) {
+			if !slices.Contains(s.File.Clients, r) && source.HasC(context.Background()) {
 				return true
 			}
 		}
@@ -51,16 +51,16 @@ func (s *System) HasC() bool {
 }
 
 // NeedsRepeat asks a campaign to repeat a run with faults and one without, if a new build has code that is not Go.
-func (s *System) NeedsRepeat(res *scenarios.Result) bool {
+func (s *Set) NeedsRepeat(res *scenarios.Result) bool {
 	return s.origin.Native != origin.Native{} && s.repeatEntry(res).Load() == nil
 }
 
 // Repeated records that the two runs were equal.
-func (s *System) Repeated(res *scenarios.Result) { s.repeatEntry(res).Save(new(true)) }
+func (s *Set) Repeated(res *scenarios.Result) { s.repeatEntry(res).Save(new(true)) }
 
-func (s *System) repeatEntry(res *scenarios.Result) cache.Entry[bool] {
+func (s *Set) repeatEntry(res *scenarios.Result) cache.Entry[bool] {
 	if res.Evidence.HadFaults() {
-		return entryOf[bool](s, "repeated")
+		return EntryOf[bool](s, "repeated")
 	}
-	return entryOf[bool](s, "repeated-calm")
+	return EntryOf[bool](s, "repeated-calm")
 }

@@ -1,4 +1,5 @@
-package cluster
+// Package scope says what the runs of a cluster demand and try. Replays and stores compare that, so that a weaker test shows no fix.
+package scope
 
 import (
 	"bytes"
@@ -19,15 +20,16 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/exits"
+	"raftsim/internal/servers/programs"
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/setups"
 	"raftsim/internal/servers/workload"
 )
 
-// Tested implements evidence.System for the file and its flags. A key that takes away a fault or a demand, or that excuses
+// Of returns the scope of a file with its flags. A key that takes away a fault or a demand, or that excuses
 // something, needs a line here. Otherwise it would make replays and stores call bugs fixed.
-func (s *System) Tested(identity string) *evidence.Tested {
-	f := s.file
+func Of(s *programs.Set, identity string) *evidence.Tested {
+	f := s.File
 	t := f.Plan.Tested()
 	addSearch(f, t)
 	t.AddPromise(evidence.Rules{"LIVE/", "SMS/servers-disagree"}, "faults.recovery", -int64(f.Recovery))
@@ -51,12 +53,12 @@ func (s *System) Tested(identity string) *evidence.Tested {
 		if r.Requests != nil {
 			addRequests(r, t)
 		}
-		if built := s.binaries[r]; len(built) > 0 && !slices.Contains(f.Clients, r) {
+		if built := s.Of(r); len(built) > 0 && !slices.Contains(f.Clients, r) {
 			t.AddSubject(subjectOf(built[0]))
 		}
 	}
 	if (evidence.Rules{"CRASH/assertion-", "LIN/own-judge"}).Match(identity) {
-		t.AddPromise(evidence.AllRules(), s.ownCheckOf(identity), 1)
+		t.AddPromise(evidence.AllRules(), ownCheckOf(s, identity), 1)
 	}
 	return t
 }
@@ -73,21 +75,21 @@ func subjectOf(b *native.Binary) string {
 
 // ownCheckOf names a check of the user's programs so that its removal shows. The linker drops the name of a check that the source
 // no longer makes. If the programs compute that name, or it is short enough to occur elsewhere, only their hash is left.
-func (s *System) ownCheckOf(identity string) string {
+func ownCheckOf(s *programs.Set, identity string) string {
 	const shortName = 8
 	signature, mark := checker.SplitIdentity(identity)
-	if len(mark) > shortName && s.programsHave(mark) {
+	if len(mark) > shortName && programsHave(s, mark) {
 		return "the programs' check " + mark
 	}
 	hashes, _ := s.Checks() // only Go tests return an error
 	if signature == "LIN/own-judge" {
-		return "the checking program " + hashes[checksOfClients]
+		return "the checking program " + hashes[programs.ChecksOfClients]
 	}
-	return "the checking programs " + hashes[checksOfClients] + hashes[checksOfServers]
+	return "the checking programs " + hashes[programs.ChecksOfClients] + hashes[programs.ChecksOfServers]
 }
 
 // programsHave reports whether a program has a name, in any case, and with any of the usual signs between its words.
-func (s *System) programsHave(name string) bool {
+func programsHave(s *programs.Set, name string) bool {
 	plain := func(text []byte) []byte {
 		for i, b := range text {
 			switch {
@@ -99,8 +101,8 @@ func (s *System) programsHave(name string) bool {
 		}
 		return text
 	}
-	return slices.ContainsFunc(s.file.Roles, func(r *clusterfile.Role) bool {
-		return slices.ContainsFunc(s.binaries[r], func(b *native.Binary) bool {
+	return slices.ContainsFunc(s.File.Roles, func(r *clusterfile.Role) bool {
+		return slices.ContainsFunc(s.Of(r), func(b *native.Binary) bool {
 			program, err := os.ReadFile(b.Path)
 			return err == nil && bytes.Contains(plain(program), plain([]byte(name)))
 		})
@@ -141,7 +143,7 @@ func addSearch(f *clusterfile.File, t *evidence.Tested) {
 
 func distinct[T cmp.Ordered](all []T) []T { return slices.Compact(slices.Sorted(slices.Values(all))) }
 
-func checksumOf(v reflect.Value) uint32 { return crc32.ChecksumIEEE([]byte(spell(v))) }
+func checksumOf(v reflect.Value) uint32 { return crc32.ChecksumIEEE([]byte(clusterfile.Spell(v))) }
 
 // addSetting adds the values that seeds draw. The numbers of a range are positive, so that a new setting takes nothing away.
 func addSetting(s clusterfile.Setting, t *evidence.Tested) {
