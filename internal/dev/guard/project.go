@@ -260,6 +260,10 @@ var table = []room{
 		"internal/servers/clusterfile", "internal/servers/journal", "internal/servers/losses", "internal/servers/output",
 	}},
 	{name: "internal/servers/children", floor: 6, below: 5, imports: []string{"internal/crash/dump", "internal/engine/native", "internal/servers/journal", "internal/servers/nemesis"}},
+	{name: "internal/servers/steps", floor: 6, below: 5, imports: []string{
+		"internal/servers/clusterfile", "internal/servers/exits", "internal/servers/journal", "internal/servers/output", "internal/servers/requests",
+		"internal/crash/logs", "internal/engine/linux/...", "internal/engine/native",
+	}},
 	{name: "internal/servers/defects", floor: 6, imports: []string{"checker", "internal/check/names", "internal/engine/build", "internal/engine/program"}},
 	{name: "internal/servers/experiments", floor: 6, below: 5, imports: []string{
 		"internal/engine/linux/files", "internal/engine/native", "internal/servers/exits", "internal/servers/holds", "internal/servers/nemesis", "internal/servers/workload",

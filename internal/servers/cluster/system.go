@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"sync"
 	"time"
 
 	"raftsim/checker"
@@ -20,6 +19,7 @@ import (
 	"raftsim/internal/servers/programs"
 	"raftsim/internal/servers/scope"
 	"raftsim/internal/servers/setups"
+	"raftsim/internal/servers/steps"
 	"raftsim/internal/servers/workload"
 	"raftsim/network"
 	"raftsim/scenarios"
@@ -31,7 +31,7 @@ type System struct {
 	*programs.Set
 
 	patience    time.Duration // see native.Config; only tests set it
-	firstDisks  sync.Map      // has a firstDisk for some values of firstDiskSlot
+	firstDisks  steps.FirstDisks
 	experiments experiments.Cache
 }
 
