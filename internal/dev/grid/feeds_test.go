@@ -10,7 +10,7 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/dev/testlevel"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 )
 
 const feedFile = `version = 1
@@ -64,10 +64,10 @@ func TestWatchesOfAReplicatedServer(t *testing.T) {
 	source := feedSource(t)
 	ofEvery, ofNewest := []string{"failover", "uncommitted"}, []string{"oldest", "failover", "uncommitted"}
 	for _, f := range []feed{
-		{name: "every change", promise: workload.EveryChange, client: positionOfPut + feedOfAllKeys, bugs: ofEvery},
-		{name: "newest change", promise: workload.NewestChange, client: positionOfPut + feedOfAllKeys, bugs: ofNewest},
-		{name: "SSE with positions from reads", promise: workload.EveryChange, client: feedOfOneKey, bugs: ofEvery},
-		{name: "newest change with positions from reads", promise: workload.NewestChange, client: feedOfAllKeys, bugs: ofNewest},
+		{name: "every change", promise: workplan.EveryChange, client: positionOfPut + feedOfAllKeys, bugs: ofEvery},
+		{name: "newest change", promise: workplan.NewestChange, client: positionOfPut + feedOfAllKeys, bugs: ofNewest},
+		{name: "SSE with positions from reads", promise: workplan.EveryChange, client: feedOfOneKey, bugs: ofEvery},
+		{name: "newest change with positions from reads", promise: workplan.NewestChange, client: feedOfAllKeys, bugs: ofNewest},
 	} {
 		t.Run(f.name, func(t *testing.T) {
 			f.mustPass(t, source)
@@ -100,7 +100,7 @@ func (f feed) mustPass(t *testing.T, source string) {
 }
 
 func (f feed) mustFail(t *testing.T, source, bug string) {
-	const rule = "LIN/" + workload.WrongWatch
+	const rule = "LIN/" + workplan.WrongWatch
 	r := f.campaign(t, source, bug, "--seeds", "1-200", "--stop-at", rule)
 	isOther := func(identity string) bool { return !strings.HasPrefix(identity, rule) }
 	if r.ExitCode != cli.ExitViolation || slices.ContainsFunc(r.findings(), isOther) {

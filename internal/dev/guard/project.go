@@ -239,11 +239,23 @@ var table = []room{
 
 	// These are the two systems on the engine.
 	{name: "internal/servers/requests", floor: 6},
-	{name: "internal/servers/workload", floor: 6, below: 5, imports: []string{"internal/engine/linux", "internal/crash/logs", "internal/servers/requests", "checker/recorded"}},
+	{name: "internal/servers/workplan", floor: 6, below: 5, imports: []string{"internal/servers/requests"}},
+	{name: "internal/servers/messages", floor: 6, imports: []string{"sim", "internal/servers/requests"}},
+	{name: "internal/servers/history", floor: 6, below: 5, imports: []string{"internal/servers/requests", "internal/servers/workplan", "internal/servers/messages", "checker/recorded"}},
+	{name: "internal/servers/judge internal/servers/support", floor: 6, below: 5, imports: []string{
+		"internal/servers/requests", "internal/servers/workplan", "internal/servers/messages", "internal/servers/history", "checker/recorded",
+	}},
+	{name: "internal/servers/bulk", floor: 6, below: 5, imports: []string{
+		"internal/servers/requests", "internal/servers/workplan", "internal/servers/messages", "internal/servers/history", "internal/servers/judge",
+	}},
+	{name: "internal/servers/workload", floor: 6, below: 5, imports: []string{
+		"internal/engine/linux", "internal/crash/logs", "internal/servers/requests", "internal/servers/workplan", "internal/servers/messages",
+		"internal/servers/history", "internal/servers/judge", "internal/servers/support", "internal/servers/bulk",
+	}},
 	{name: "internal/servers/grpcclient", floor: 6, imports: []string{"internal/engine/build", "internal/run/tether", "internal/servers/requests", "sim"}},
-	{name: "internal/servers/clusterfile", floor: 6, below: 6, imports: []string{"internal/servers/grpcclient", "internal/servers/requests", "internal/servers/workload", "internal/crash/logs"}},
+	{name: "internal/servers/clusterfile", floor: 6, below: 6, imports: []string{"internal/servers/grpcclient", "internal/servers/requests", "internal/servers/workplan", "internal/servers/messages", "internal/servers/bulk", "internal/crash/logs"}},
 	{name: "internal/servers/nemesis", floor: 6, below: 5, imports: []string{
-		"internal/servers/clusterfile", "internal/servers/workload", "internal/engine/linux/...", "internal/engine/native", "scenarios",
+		"internal/servers/clusterfile", "internal/servers/workload", "internal/servers/workplan", "internal/servers/bulk", "internal/engine/linux/...", "internal/engine/native", "scenarios",
 	}},
 	{name: "internal/servers/journal", floor: 6, below: 5, imports: []string{"internal/engine/build", "internal/engine/linux/...", "internal/engine/native", "internal/run/origin"}},
 	{name: "internal/servers/output", floor: 6, below: 5, imports: []string{"internal/crash/...", "internal/engine/native", "internal/servers/journal", "internal/servers/requests"}},
@@ -251,10 +263,10 @@ var table = []room{
 	{name: "internal/servers/holds", floor: 6, below: 5, imports: []string{"internal/servers/journal", "internal/servers/output", "internal/servers/nemesis", "internal/engine/native"}},
 	{name: "internal/servers/majority", floor: 6, below: 5, imports: []string{"internal/servers/clusterfile"}},
 	{name: "internal/servers/setups", floor: 6, below: 5, imports: []string{
-		"internal/servers/clusterfile", "internal/servers/nemesis", "internal/servers/workload", "internal/servers/leaders", "internal/servers/holds",
+		"internal/servers/clusterfile", "internal/servers/nemesis", "internal/servers/workload", "internal/servers/workplan", "internal/servers/support", "internal/servers/leaders", "internal/servers/holds",
 		"internal/servers/majority", "internal/servers/journal", "internal/engine/linux/sockets",
 	}},
-	{name: "internal/servers/losses", floor: 6, below: 5, imports: []string{"internal/crash/...", "internal/engine/linux/files", "internal/engine/native", "internal/servers/workload"}},
+	{name: "internal/servers/losses", floor: 6, below: 5, imports: []string{"internal/crash/...", "internal/engine/linux/files", "internal/engine/native", "internal/servers/history"}},
 	{name: "internal/servers/exits", floor: 6, below: 5, imports: []string{
 		"internal/crash/...", "internal/engine/linux/...", "internal/engine/native",
 		"internal/servers/clusterfile", "internal/servers/journal", "internal/servers/losses", "internal/servers/output",
@@ -266,14 +278,14 @@ var table = []room{
 	}},
 	{name: "internal/servers/defects", floor: 6, imports: []string{"checker", "internal/check/names", "internal/engine/build", "internal/engine/program"}},
 	{name: "internal/servers/experiments", floor: 6, below: 5, imports: []string{
-		"internal/engine/linux/files", "internal/engine/native", "internal/servers/exits", "internal/servers/holds", "internal/servers/nemesis", "internal/servers/workload",
+		"internal/engine/linux/files", "internal/engine/native", "internal/servers/exits", "internal/servers/holds", "internal/servers/nemesis", "internal/servers/judge",
 	}},
 	{name: "internal/servers/programs", floor: 6, below: 6, imports: []string{
 		"internal/bundle", "internal/servers/clusterfile", "internal/servers/defects", "internal/servers/grpcclient", "internal/servers/nemesis", "internal/servers/requests",
-		"internal/servers/workload",
+		"internal/servers/bulk",
 	}},
 	{name: "internal/servers/scope", floor: 6, below: 6, imports: []string{
-		"internal/servers/clusterfile", "internal/servers/exits", "internal/servers/programs", "internal/servers/requests", "internal/servers/setups", "internal/servers/workload",
+		"internal/servers/clusterfile", "internal/servers/exits", "internal/servers/programs", "internal/servers/requests", "internal/servers/setups", "internal/servers/workplan",
 	}},
 	{name: "internal/servers/advice", floor: 6, below: 6, imports: []string{"internal/servers/clusterfile", "internal/servers/exits", "internal/servers/programs"}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{"internal/servers/...", "internal/crash/...", "internal/bundle", "internal/store/plaindata"}},

@@ -5,15 +5,15 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/bulk"
 	"raftsim/internal/servers/nemesis"
-	"raftsim/internal/servers/workload"
 	"raftsim/sim"
 )
 
-// This file gives the bulk clients of package workload their machines. bulkcost.go bounds their work.
+// This file gives the clients of package bulk their machines. bulkcost.go bounds their work.
 
-// bulk is the state of that.
-type bulk struct {
+// bulkMachines is the state of that.
+type bulkMachines struct {
 	clients  []*node
 	budget   budget
 	lateJump time.Duration // see jumpTime
@@ -22,12 +22,12 @@ type bulk struct {
 	busyAt   sim.Time      // see watchDisks
 }
 
-func (w *world) bulkConfig() workload.BulkConfig {
+func (w *world) bulkConfig() bulk.Config {
 	keys := nemesis.WithKeysOf(w.file, w.config.Overrides)
 	w.bulk.budget.isLifted = keys.AsksForBulkWrites()
-	return workload.BulkConfig{
+	return bulk.Config{
 		IsWanted: keys.AsksForBulkWrites(), IsOff: keys.BulkWrites() == 0, Bytes: int(keys.Snapshots.BulkBytes),
-		Reached:     func(stage workload.BulkStage) { w.queue(w.nemesis.BulkReached(stage)) },
+		Reached:     func(stage bulk.Stage) { w.queue(w.nemesis.BulkReached(stage)) },
 		IsTooCostly: w.writesCostTooMuch, ReadsCostTooMuch: w.readsCostTooMuch, LimitsRun: w.switches.RareHistories,
 	}
 }
@@ -35,20 +35,20 @@ func (w *world) bulkConfig() workload.BulkConfig {
 // beginBulk takes a line "bulk". Its clients get their machines only now, so other runs pay nothing for them.
 func (w *world) beginBulk(v sim.Value) {
 	w.openBudget(v)
-	wanted := w.workload.Bulk.Begin(workload.BulkLine{Writes: v.N, Over: time.Duration(v.For)})
+	wanted := w.workload.Bulk.Begin(bulk.Line{Writes: v.N, Over: time.Duration(v.For)})
 	if w.programs.ForBulkWrites() != nil {
-		wanted = min(wanted, workload.FewBulkClients+1)
+		wanted = min(wanted, bulk.FewClients+1)
 	}
 	like, checked := w.node(w.file.Plan.BulkProgram()), len(w.stage.Clients)
 	w.stage.Omits = w.omits
 	for len(w.bulk.clients) < wanted {
-		n := w.addNode(workload.FirstBulkClient + sim.ProcID(len(w.bulk.clients)))
+		n := w.addNode(bulk.FirstClient + sim.ProcID(len(w.bulk.clients)))
 		w.bulk.clients = append(w.bulk.clients, n)
 		n.clock, n.booted = like.clock, like.booted+int64(n.Proc-like.Proc)*apart
 		n.prepare()
 	}
 	for _, n := range w.nodes {
-		n.sockets.MostTimeWaits = workload.BulkClients
+		n.sockets.MostTimeWaits = bulk.Clients
 	}
 	w.stage.Clients = w.stage.Clients[:checked] // so that no fault cuts them off
 	w.startWaiting()
@@ -56,7 +56,7 @@ func (w *world) beginBulk(v sim.Value) {
 
 // hasAllBulkClients reports whether the machine runs that program.
 func (n *node) hasAllBulkClients() bool {
-	return n.world.programs.ForBulkWrites() != nil && n.Proc == workload.FirstBulkClient+workload.FewBulkClients
+	return n.world.programs.ForBulkWrites() != nil && n.Proc == bulk.FirstClient+bulk.FewClients
 }
 
 // turnFrom returns the first time at which a process may get a turn. In a burst, each turn waits a little and then takes many
@@ -73,7 +73,7 @@ func (w *world) turnFrom(at sim.Time) sim.Time {
 // omits implements stage.Run.Omits. A burst has hundreds of thousands of packets.
 func (w *world) omits(a, b sim.ProcID) bool {
 	amongServers := max(a, b) < stage.ClientBase
-	return workload.IsBulkClient(a) || workload.IsBulkClient(b) || amongServers && w.workload.Bulk.Hurries()
+	return bulk.IsClient(a) || bulk.IsClient(b) || amongServers && w.workload.Bulk.Hurries()
 }
 
 // renewHang takes a response to any client. A run with bulk writes can be as long as the user likes, so its limit of real time

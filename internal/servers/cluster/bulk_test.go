@@ -14,10 +14,10 @@ import (
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/servers/bulk"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/programs"
-	"raftsim/internal/servers/workload"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
 )
@@ -77,7 +77,7 @@ func TestBulkWritesAreReadBack(t *testing.T) {
 			if c.arguments == "-quirk=slow-reads" && !r.Exemptions.Has(checker.ExemptLongRecovery) {
 				t.Error("the report does not name the longer wait")
 			}
-			if r.Evidence.Snapshots.BulkRead < workload.BulkClients/2 && c.signature == "" || len(r.record.Events) > 10_000 {
+			if r.Evidence.Snapshots.BulkRead < bulk.Clients/2 && c.signature == "" || len(r.record.Events) > 10_000 {
 				t.Errorf("%v in %d events", r.Evidence.Snapshots, len(r.record.Events))
 			}
 		})

@@ -12,9 +12,9 @@ import (
 	"raftsim/internal/report/summary"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/judge"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/programs"
-	"raftsim/internal/servers/workload"
 	"raftsim/internal/store/plaindata"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -99,7 +99,7 @@ func (w *world) sendsRequests(client sim.ProcID) bool { return w.node(client).ro
 
 // JudgeControl returns what the result of the control says, after the known violations were accepted.
 func JudgeControl(res *scenarios.Result) evidence.Control {
-	hidden := slices.IndexFunc(res.Known, workload.IsLoss) // a smaller loss may show under this name alone
+	hidden := slices.IndexFunc(res.Known, judge.IsLoss) // a smaller loss may show under this name alone
 	if at := slices.IndexFunc(res.Violations, showsLoss); at >= 0 && hidden < 0 {
 		return evidence.Control{Result: evidence.Noticed, Finding: res.Violations[at].Identity()}
 	}

@@ -6,6 +6,7 @@ package cluster
 import (
 	"raftsim/checker"
 	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -18,10 +19,10 @@ func (w *world) addInspector() *workload.Inspection {
 		}
 		return nil
 	}
-	w.addNode(workload.Inspector)
+	w.addNode(workplan.Inspector)
 	w.stage.Clients = w.stage.Clients[:w.config.Plan.Clients] // so that no fault cuts it off
 	how := &workload.Inspection{Operation: r.Inspection.Operation, Every: w.file.Timeout, Life: w.lifeToInspect}
-	how.Covers = func(server sim.ProcID) bool { return w.node(workload.Inspector).asks(w.node(server)) }
+	how.Covers = func(server sim.ProcID) bool { return w.node(workplan.Inspector).asks(w.node(server)) }
 	how.AwaitsReplicas = w.switches.Outages && !w.switches.Control
 	how.IsReady = view{w}.Ready
 	how.MayLag = func(server sim.ProcID) bool { return w.node(server).rejoins || w.node(server).role.NoLeader }
@@ -56,7 +57,7 @@ func (w *world) waitsForReplicas() bool {
 // lifeToInspect is a workload.Inspection.Life.
 func (w *world) lifeToInspect(server sim.ProcID) uint64 {
 	n := w.node(server)
-	if !n.mayRun() || n.retired || !w.node(workload.Inspector).asks(n) {
+	if !n.mayRun() || n.retired || !w.node(workplan.Inspector).asks(n) {
 		return 0
 	}
 	return n.lives

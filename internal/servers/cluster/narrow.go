@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/programs"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 	"raftsim/network"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -32,7 +32,7 @@ func (s *System) FlagsLike(c *scenarios.Case) []string {
 	var names, operations []string
 	for _, d := range c.Overrides {
 		switch d.Key.Purpose() {
-		case workload.PurposeOperation:
+		case workplan.PurposeOperation:
 			operations = append(operations, s.File.Plan.VerbOf(d.Value))
 		case network.PurposeLost, network.PurposeDoubled, network.PurposeLate:
 			names = []string{"messages"}

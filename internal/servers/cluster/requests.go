@@ -9,15 +9,16 @@ import (
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
+	"raftsim/internal/servers/judge"
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 )
 
 // installRequests gives a client its table, with the servers, the settings and the captured values of the run.
 func (n *node) installRequests() {
 	w, c := n.world, n.role.Requests
 	t, all := n.tableOf(c, n.asks), c.Requests()
-	if n.Proc == workload.Inspector {
+	if n.Proc == workplan.Inspector {
 		t.Operations = map[string]requests.Request{clusterfile.KeyInspect: n.role.Inspection.Request}
 		t.Extended = false
 		all = append(all, n.role.Inspection.Request)
@@ -85,7 +86,7 @@ func (w *world) adviseOnCas(all []checker.Violation) {
 	byVersion := c.Operations["cas"].HasVersion()
 	for i, v := range all {
 		switch {
-		case !workload.IsWrongCas(v):
+		case !judge.IsWrongCas(v):
 		case byVersion && deletes:
 			all[i].Detail += ". A key must never have one version twice, and version 0 must mean that it has no value, also after a delete"
 		case !byVersion && c.Create == nil:

@@ -21,6 +21,7 @@ import (
 	"raftsim/internal/servers/setups"
 	"raftsim/internal/servers/steps"
 	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 	"raftsim/network"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -113,7 +114,7 @@ func (s *System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scena
 
 // Counters implements scenarios.Protocol.
 func (s *System) Counters() []counters.OwnCount {
-	return append(new(counts).own(), s.File.Plan.Counters()...)
+	return append(new(counts).own(), workload.Counters(s.File.Plan)...)
 }
 
 // NewWorld implements scenarios.Protocol.
@@ -148,15 +149,15 @@ func ownRules() []checker.Rule {
 		{Property: checker.Crash, Name: "program-too-large", Doc: "A program keeps to the limit of memory; it asked for more."},
 		{Property: checker.Liveness, Name: "server-not-ready", Doc: "After the faults each server gets ready, as cluster.toml defines it; one did not."},
 		{Property: checker.Liveness, Name: exits.RuleNoExit, Doc: "A server that begins to stop after SIGTERM can end; one could not, even without faults, clients and peers."},
-		{Property: checker.Liveness, Name: workload.LeaseNeverEnds, Doc: "After the faults a lease expires; the servers refused its lock for much longer than ttl."},
-		{Property: checker.Linearizability, Name: workload.LeaseEndedEarly, Doc: "A lease lasts for ttl from the call that acquired or renewed it; its holder lost it sooner."},
+		{Property: checker.Liveness, Name: workplan.LeaseNeverEnds, Doc: "After the faults a lease expires; the servers refused its lock for much longer than ttl."},
+		{Property: checker.Linearizability, Name: workplan.LeaseEndedEarly, Doc: "A lease lasts for ttl from the call that acquired or renewed it; its holder lost it sooner."},
 		{Property: checker.ElectionSafety, Name: leaders.RuleTwoLeaders},
 		{Property: checker.Linearizability, Name: "not-linearizable"},
-		{Property: checker.Linearizability, Name: workload.WrongPosition, Doc: "Each revision, offset, id or fencing token has one write, and they rise with real time; two responses contradict that."},
-		{Property: checker.Linearizability, Name: workload.WrongWatch, Doc: "A watch gets each change from its start on, once and in order, and no other event."},
+		{Property: checker.Linearizability, Name: workplan.WrongPosition, Doc: "Each revision, offset, id or fencing token has one write, and they rise with real time; two responses contradict that."},
+		{Property: checker.Linearizability, Name: workplan.WrongWatch, Doc: "A watch gets each change from its start on, once and in order, and no other event."},
 		{Property: checker.Linearizability, Name: "dropped-took-effect", Doc: "An operation that its client reports as without effect has none; another operation saw its value."},
-		{Property: checker.Linearizability, Name: workload.NotIsolated, Doc: "Transactions keep the isolation level of cluster.toml; their reads show an anomaly that it forbids."},
-		{Property: checker.Linearizability, Name: workload.WrongListing, Doc: "A listing has each key at most once, and only what clients wrote; one had a further row."},
+		{Property: checker.Linearizability, Name: workplan.NotIsolated, Doc: "Transactions keep the isolation level of cluster.toml; their reads show an anomaly that it forbids."},
+		{Property: checker.Linearizability, Name: workplan.WrongListing, Doc: "A listing has each key at most once, and only what clients wrote; one had a further row."},
 		{Property: checker.Linearizability, Name: "own-judge", Doc: "The responses keep each promise that the checker of the client program checks. The violation names the broken promise, and says how."},
 		{Property: checker.SessionOrder, Name: "stale-read-of-no-state"},
 		{Property: checker.SessionOrder, Name: "read-went-back", Doc: "A client never reads an older state of a key than it has read before; it did."},

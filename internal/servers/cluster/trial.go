@@ -21,7 +21,7 @@ const mostTrials = 10
 // TryJudge shows false histories of runs without faults to the judge of the model own. The cache keeps a trial that the
 // judge has passed.
 func (s *System) TryJudge(run func(*scenarios.Case, scenarios.RunOptions) (*scenarios.Result, error)) (all evidence.Counts) {
-	trial := s.File.Plan.NewTrial()
+	trial := workload.NewTrial(s.File.Plan)
 	if trial == nil {
 		return all
 	}

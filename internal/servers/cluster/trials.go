@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/run/machinecopy"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/experiments"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/judge"
 	"raftsim/sim"
 )
 
@@ -21,7 +21,7 @@ import (
 type difference struct {
 	trial     experiments.Change
 	livesOn   lifeID // no kill ends its grace time
-	diversion *workload.Diversion
+	diversion *judge.Diversion
 }
 
 // changed returns the world for a further run.
@@ -72,10 +72,10 @@ func (w *world) date(violations []checker.Violation) (all []experiments.Shown) {
 }
 
 // repeater returns workload.Config.Repeat. The name of a violation depends on it, so also further runs have it.
-func (w *world) repeater(v *sim.Vocabulary, c contract.Config) func(*workload.Diversion) {
+func (w *world) repeater(v *sim.Vocabulary, c contract.Config) func(*judge.Diversion) {
 	const mostRepeats = 4
 	repeats := 0
-	return func(d *workload.Diversion) {
+	return func(d *judge.Diversion) {
 		repeats++
 		if repeats > mostRepeats || w.overLimit {
 			return

@@ -6,7 +6,8 @@ import (
 	"strings"
 
 	"raftsim/internal/run/stage"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/bulk"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -106,9 +107,9 @@ func (f *File) ServerCountWords() string {
 
 // RoleOf returns the role of a server or client in a run with so many servers.
 func (f *File) RoleOf(id sim.ProcID, servers int) *Role {
-	if id == workload.Inspector {
+	if id == workplan.Inspector {
 		return f.Inspector()
-	} else if workload.IsBulkClient(id) {
+	} else if bulk.IsClient(id) {
 		return f.RoleOf(f.Plan.BulkProgram(), servers)
 	} else if id == StepMachine && len(f.Steps) > 0 {
 		return &Role{Name: "steps"}

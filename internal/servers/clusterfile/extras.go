@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 )
 
 // extraKeys are those that only the request of an operation can have.
@@ -25,15 +25,15 @@ func (c *RequestClient) readExtras(t table, operation string, r *requests.Reques
 // sampleInputs returns the placeholders of requests.Inputs that the request for an operation can have, with sample values.
 func (c *RequestClient) sampleInputs(operation string) map[string]string {
 	all := map[string]string{}
-	if operation == "acquire" || operation == workload.Renew {
-		all = workload.TTLInputs(time.Second)
+	if operation == "acquire" || operation == workplan.Renew {
+		all = workplan.TTLInputs(time.Second)
 	}
 	if c.isWatch(operation) {
 		all[requests.From], all[requests.After] = "2", "1"
 	}
 	c.addTransactionSamples(operation, all)
 	if slices.Contains(c.unjudged, operation) {
-		all[workload.RecentPosition] = "1"
+		all[workplan.RecentPosition] = "1"
 	}
 	return all
 }
@@ -52,7 +52,7 @@ func (c *RequestClient) readOperation(client table, name string, result requests
 	return r
 }
 
-// isOptional reports whether an operation is one of workload.OptionalOperationsOf, and not an unjudged one with such a name.
+// isOptional reports whether an operation is one of workplan.OptionalOperationsOf, and not an unjudged one with such a name.
 func (c *RequestClient) isOptional(name string) bool { return slices.Contains(c.optional, name) }
 
 // optionalOperations returns RequestClient.optional, which all clients share.
@@ -66,14 +66,14 @@ func (f *File) optionalOperations() []string {
 }
 
 // optionalOperations returns those of the model whose names the file does not use for unjudged operations.
-func optionalOperations(file table) map[string]workload.Answer {
+func optionalOperations(file table) map[string]workplan.Answer {
 	load := keyWorkload.read(file)
 	taken := load.table(keyUnjudged.name).keys()
 	for _, client := range keyClients.read(file) {
 		taken = slices.Concat(taken, keyReserved.read(client), keyClientFinal.read(client))
 	}
-	all := workload.OptionalOperationsOf(modelOf(file))
-	maps.DeleteFunc(all, func(name string, _ workload.Answer) bool {
+	all := workplan.OptionalOperationsOf(modelOf(file))
+	maps.DeleteFunc(all, func(name string, _ workplan.Answer) bool {
 		return slices.Contains(taken, name) && !load.table(keyOperations.name).has(name)
 	})
 	return all

@@ -14,7 +14,7 @@ import (
 
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/run/realfile"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 	"raftsim/scenarios"
 )
 
@@ -43,7 +43,7 @@ type File struct {
 	Progress                  time.Duration // 0 without the key
 	MaxDown                   int64         // the same
 	LeaderOnlyByLog           bool          // in a copy for a stored case, whose faults do not aim at a leader that raftsim has found itself
-	Plan                      *workload.Plan
+	Plan                      *workplan.Plan
 	Snapshots                 Snapshots
 	Choices                   Choices
 	Steps                     []*Step

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -121,6 +121,6 @@ func (f *File) readFormedAnswer(file, t table, client *RequestClient) Formed {
 }
 
 // answer returns the answer that the key of a client demands.
-func (key Formed) answer() workload.FormedAnswer {
-	return workload.FormedAnswer{Operation: key.operation, Each: key.Each}
+func (key Formed) answer() workplan.FormedAnswer {
+	return workplan.FormedAnswer{Operation: key.operation, Each: key.Each}
 }

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/internal/servers/messages"
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/servers/workload"
 )
 
 // KeyInspect is the key of a client that asks servers for their state.
@@ -80,15 +80,15 @@ func (f *File) Inspector() *Role {
 }
 
 // Read is a workload.Inspection.Read.
-func (i *Inspection) Read(answer string) (workload.State, error) {
+func (i *Inspection) Read(answer string) (messages.State, error) {
 	if answer == "" {
-		return workload.State{}, errors.New("the answer is empty, or counts as missing, like the status 404")
+		return messages.State{}, errors.New("the answer is empty, or counts as missing, like the status 404")
 	}
 	number, _ := requests.FieldOf(answer, i.position)
 	position, err := strconv.ParseUint(number, 10, 64)
 	digest, found := requests.FieldOf(answer, i.digest)
 	if err != nil || !found {
-		return workload.State{}, fmt.Errorf("the key inspect needs a number in %s, and the field %s, but the answer is %.100q", i.position, i.digest, answer)
+		return messages.State{}, fmt.Errorf("the key inspect needs a number in %s, and the field %s, but the answer is %.100q", i.position, i.digest, answer)
 	}
-	return workload.State{Position: position, Digest: digest}, nil
+	return messages.State{Position: position, Digest: digest}, nil
 }

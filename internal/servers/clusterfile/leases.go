@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 )
 
 var (
@@ -22,7 +22,7 @@ var (
 
 // checkTTL refuses a placeholder for which the key ttl gives no value.
 func (f *File) checkTTL(client table, operation string, r requests.Request) {
-	all, given := workload.TTLInputs(time.Second), workload.TTLInputs(f.Plan.TTL)
+	all, given := workplan.TTLInputs(time.Second), workplan.TTLInputs(f.Plan.TTL)
 	for _, name := range r.Placeholders() {
 		if all[name] != "" && given[name] == "" {
 			client.fail(operation, `sends ${%s}, so [workload] needs a ttl that is a whole number in that unit, like ttl = "2s"`, name)

@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/engine/build"
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 )
 
 const operatorTimeouts = 2
@@ -58,7 +58,7 @@ var (
 )
 
 // readOperator adds the client of the table [operator]. It returns its settings, or nil if the file has no such table.
-func (f *File) readOperator(file table) []workload.ClientSettings {
+func (f *File) readOperator(file table) []workplan.ClientSettings {
 	t := keyOperator.read(file)
 	if !keyOperator.in(file) || file.err != nil {
 		return nil
@@ -102,7 +102,7 @@ func (f *File) readOperator(file table) []workload.ClientSettings {
 	f.checkTexts(t, keyNewMemberArgs.name, role.NewMemberArgs...)
 	f.checkKindsIn(file, t.line, 1, role.NewMemberArgs)
 	f.Operator, f.Roles, f.Clients = role, append(f.Roles, role), append(f.Clients, role)
-	return []workload.ClientSettings{{
+	return []workplan.ClientSettings{{
 		Count: 1, Operations: o.Operations(), Final: []string{requests.SettleMembers},
 		Pause: keyOperatorPause.readOr(t, operatorTimeouts*f.Timeout),
 	}}

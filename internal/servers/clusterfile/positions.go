@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 )
 
 var (
@@ -31,7 +31,7 @@ var (
 func (c *RequestClient) readPositions(t table, operation string, r *requests.Request) {
 	r.Extras.Position = c.readPlace(t, keyOwnPosition)
 	r.Extras.CurrentPosition = c.readPlace(t, keyCurrentPosition)
-	if operation != workload.Next || !c.isOptional(operation) || keyOwnPosition.in(t) {
+	if operation != workplan.Next || !c.isOptional(operation) || keyOwnPosition.in(t) {
 		return
 	}
 	r.Extras.Position, r.Field = cmp.Or(r.Field, "."), ""
@@ -57,7 +57,7 @@ func (c *RequestClient) readPlace(t table, k key[string]) string {
 }
 
 // positionRequests returns what the requests of a client do with positions. c may be nil.
-func (c *RequestClient) positionRequests(load, client table) (p workload.PositionRequests) {
+func (c *RequestClient) positionRequests(load, client table) (p workplan.PositionRequests) {
 	if c == nil {
 		return p
 	}
@@ -65,7 +65,7 @@ func (c *RequestClient) positionRequests(load, client table) (p workload.Positio
 		r := c.Operations[name]
 		fields := positionFields(name, r)
 		p.Fields = append(p.Fields, fields...)
-		sends := slices.Contains(r.Placeholders(), workload.RecentPosition)
+		sends := slices.Contains(r.Placeholders(), workplan.RecentPosition)
 		if sends {
 			p.Senders = append(p.Senders, name)
 		}
@@ -74,7 +74,7 @@ func (c *RequestClient) positionRequests(load, client table) (p workload.Positio
 		}
 		usesCreate := c.Create != nil && (name == "cas" || r.HasVersion())
 		switch {
-		case name == workload.Next && c.isOptional(name) && !slices.Contains(r.Placeholders(), "key"):
+		case name == workplan.Next && c.isOptional(name) && !slices.Contains(r.Placeholders(), "key"):
 			p.SharesIDs = true
 		case (sends || fields != nil) && !keyPositions.in(load):
 			client.fail(name, `has a position, so [workload] must say what that counts for: add positions = "store" or "key"`)
@@ -85,12 +85,12 @@ func (c *RequestClient) positionRequests(load, client table) (p workload.Positio
 	return p
 }
 
-func positionFields(operation string, r requests.Request) (all []workload.PositionField) {
+func positionFields(operation string, r requests.Request) (all []workplan.PositionField) {
 	if place := r.Extras.Position; place != "" {
-		all = append(all, workload.PositionField{Operation: operation, Place: place})
+		all = append(all, workplan.PositionField{Operation: operation, Place: place})
 	}
 	if place := r.Extras.CurrentPosition; place != "" {
-		all = append(all, workload.PositionField{Operation: operation, Place: place, IsCurrent: true})
+		all = append(all, workplan.PositionField{Operation: operation, Place: place, IsCurrent: true})
 	}
 	return all
 }

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 )
 
 // SchemaName is the name of the file with the Schema, beside a cluster.toml. Only editors read it.
@@ -130,7 +130,7 @@ func (f *form) schema() schema {
 	if f.operations {
 		s.Others = new(definition(requestDefinition))
 		for _, model := range builtInModels {
-			for name := range workload.OperationsOf(model) {
+			for name := range workplan.OperationsOf(model) {
 				s.Properties[name] = *s.Others
 			}
 		}

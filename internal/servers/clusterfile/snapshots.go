@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/bulk"
 )
 
 // Snapshots is the table [snapshots]. Its zero value has the defaults.
@@ -28,13 +28,13 @@ const (
 var (
 	snapshotKeys = new(keySet)
 
-	keyBulkWrites = declare(snapshotKeys, "bulk_writes", aNumber(0, workload.MostBulkWrites), about{
+	keyBulkWrites = declare(snapshotKeys, "bulk_writes", aNumber(0, bulk.MostWrites), about{
 		doc: "Some runs send this many writes while one server is away, so that this server needs a snapshot to catch up. Set it 20 " +
 			"% above your snapshot threshold. 0 turns all bulk writes off. If you have your own checker, runs have bulk writes only " +
 			"if you set this key.",
 		example: "120000", otherwise: "12000, or fewer for a slow server",
 	})
-	keyBulkBytes = declare(snapshotKeys, "bulk_bytes", aNumber(1, workload.MostBulkBytes), about{
+	keyBulkBytes = declare(snapshotKeys, "bulk_bytes", aNumber(1, bulk.MostBytes), about{
 		doc:     "The size in bytes of the value of each bulk write. Raise it if your server takes a snapshot after a number of bytes.",
 		example: "4096", otherwise: "about 10",
 	})

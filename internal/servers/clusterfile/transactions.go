@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/check/txn"
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 )
 
 var (
@@ -29,16 +29,16 @@ var (
 func (c *RequestClient) placeholdersOfTransaction(operation string) []string {
 	switch {
 	case !c.isOptional(operation):
-	case operation == workload.PutBoth:
-		return []string{"key", "value", workload.OtherKey, workload.OtherValue}
-	case operation == workload.GetPut:
-		return []string{"key", "value", workload.OtherKey}
+	case operation == workplan.PutBoth:
+		return []string{"key", "value", workplan.OtherKey, workplan.OtherValue}
+	case operation == workplan.GetPut:
+		return []string{"key", "value", workplan.OtherKey}
 	}
 	return nil
 }
 
 func (c *RequestClient) addTransactionSamples(operation string, samples map[string]string) {
-	for name, sample := range map[string]string{workload.OtherKey: "k0", workload.OtherValue: "c1-1"} {
+	for name, sample := range map[string]string{workplan.OtherKey: "k0", workplan.OtherValue: "c1-1"} {
 		if slices.Contains(c.placeholdersOfTransaction(operation), name) {
 			samples[name] = sample
 		}
@@ -52,15 +52,15 @@ func (c *RequestClient) readTransaction(t table, operation string, r *requests.R
 			keyRequest.fail(t, "must send ${%s}, in its request, body or headers", name)
 		}
 	}
-	r.Extras.ReadsInTransaction = is(workload.Scan) || is(workload.GetPut)
+	r.Extras.ReadsInTransaction = is(workplan.Scan) || is(workplan.GetPut)
 	if commands := r.Multi(); c.Redis && commands != nil {
 		checkMulti(t, operation, commands)
 	}
 	r.Extras.RowKey, r.Extras.RowValue = keyRowKey.read(t), keyRowValue.read(t)
 	switch {
-	case is(workload.Txn):
+	case is(workplan.Txn):
 		keyRequest.fail(t, "txn needs a client program: write the requests scan, put-both and get-put")
-	case keyRowValue.in(t) && !is(workload.Scan):
+	case keyRowValue.in(t) && !is(workplan.Scan):
 		keyRowValue.fail(t, "is only for the operation scan of the model kv: remove it")
 	case keyRowKey.in(t) && r.Extras.RowValue == "":
 		keyRowKey.fail(t, `needs the field with the value too, like row_value = "value"`)
@@ -74,10 +74,10 @@ func (c *RequestClient) readTransaction(t table, operation string, r *requests.R
 
 // scannedKeys returns the keys of a scan with MGET, whose values Redis sends in that order. c may be nil.
 func (c *RequestClient) scannedKeys() []string {
-	if c == nil || !c.Redis || !c.isOptional(workload.Scan) {
+	if c == nil || !c.Redis || !c.isOptional(workplan.Scan) {
 		return nil
 	}
-	r := c.Operations[workload.Scan]
+	r := c.Operations[workplan.Scan]
 	if len(r.Words) == 0 || !strings.EqualFold(r.Words[0], "MGET") || len(r.Placeholders()) > 0 {
 		return nil
 	}
@@ -88,11 +88,11 @@ func checkMulti(t table, operation string, commands [][]string) {
 	const example = `"MULTI; GET ${other}; SET ${key} ${value}; EXEC"`
 	last := strings.Join(commands[len(commands)-1], " ")
 	switch {
-	case !slices.Contains([]string{workload.Scan, workload.PutBoth, workload.GetPut}, operation):
+	case !slices.Contains([]string{workplan.Scan, workplan.PutBoth, workplan.GetPut}, operation):
 		keyRequest.fail(t, "MULTI is only for scan, put-both and get-put: write one command")
 	case len(commands[0]) > 1 || !strings.EqualFold(last, "EXEC"):
 		keyRequest.fail(t, `must have "; " between its commands and end with EXEC, like %s`, example)
-	case operation == workload.GetPut && !slices.Contains(requests.Request{Words: commands[1]}.Placeholders(), workload.OtherKey):
+	case operation == workplan.GetPut && !slices.Contains(requests.Request{Words: commands[1]}.Placeholders(), workplan.OtherKey):
 		keyRequest.fail(t, "must read ${other} first, like %s", example)
 	}
 }

@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 )
 
 var (
-	keyWatches = declare(workloadKeys, "watches", aWordOfWorkload(workload.EveryChange, workload.NewestChange), about{
+	keyWatches = declare(workloadKeys, "watches", aWordOfWorkload(workplan.EveryChange, workplan.NewestChange), about{
 		doc:     "Whether a watch sends every change, or may skip to the newest change of a key.",
 		example: `"newest-change"`, otherwise: "`\"every-change\"`",
 	})
@@ -51,7 +51,7 @@ var (
 )
 
 func (c *RequestClient) isWatch(operation string) bool {
-	return operation == workload.Watch && c.isOptional(operation)
+	return operation == workplan.Watch && c.isOptional(operation)
 }
 
 func (c *RequestClient) readWatch(t table, operation string, r *requests.Request) {
@@ -124,9 +124,9 @@ func (c *RequestClient) checkWatch(load, client table) {
 	if c == nil {
 		return
 	}
-	fields := c.Operations[workload.Watch].Extras.Events
+	fields := c.Operations[workplan.Watch].Extras.Events
 	isOfStore := strings.EqualFold(strings.TrimSpace(keyPositions.read(load)), "store")
 	if fields != nil && !fields.OneKey && !isOfStore {
-		client.fail(workload.Watch, `watches all keys, so [workload] needs positions = "store"; for one key, send ${key}`)
+		client.fail(workplan.Watch, `watches all keys, so [workload] needs positions = "store"; for one key, send ${key}`)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 )
 
 var builtInModels = []string{"kv", "register", "lock", "log", "set"}
@@ -97,7 +97,7 @@ var (
 
 func aPause() valueType[time.Duration] { return aDuration(time.Millisecond, time.Hour) }
 
-// aWordOfWorkload leaves it to workload.Settings.Plan to refuse other words.
+// aWordOfWorkload leaves it to workplan.Settings.Plan to refuse other words.
 func aWordOfWorkload(words ...string) valueType[string] {
 	return valueType[string]{syntax: aWord(words...).syntax, read: table.text}
 }
@@ -123,20 +123,20 @@ func modelOf(file table) string {
 
 func readsOf(load table) string { return strings.ToLower(strings.TrimSpace(keyReads.read(load))) }
 
-func (f *File) readWorkload(t table, model string, clients []table, operator []workload.ClientSettings) {
-	var kinds []workload.ClientSettings
+func (f *File) readWorkload(t table, model string, clients []table, operator []workplan.ClientSettings) {
+	var kinds []workplan.ClientSettings
 	clientRoles := slices.Compact(slices.Clone(f.Clients))
 	for i, c := range clients {
 		var formed Formed
 		var scanned []string
-		var positions workload.PositionRequests
+		var positions workplan.PositionRequests
 		if i < len(clientRoles) { // it is not after an error
 			formed = clientRoles[i].Formed
 			positions = clientRoles[i].Requests.positionRequests(t, c)
 			scanned = clientRoles[i].Requests.scannedKeys()
 			clientRoles[i].Requests.checkWatch(t, c)
 		}
-		kinds = append(kinds, workload.ClientSettings{
+		kinds = append(kinds, workplan.ClientSettings{
 			Formed:     formed.answer(),
 			Positions:  positions,
 			Scanned:    scanned,
@@ -156,7 +156,7 @@ func (f *File) readWorkload(t table, model string, clients []table, operator []w
 		always = append(always, slices.DeleteFunc(slices.Clone(o.Operations), func(name string) bool { return slices.Contains(keySeldom.read(t), name) })...)
 	}
 	var err error
-	f.Plan, err = workload.Settings{
+	f.Plan, err = workplan.Settings{
 		Model: model, Reads: readsOf(t), Operations: operations, Unjudged: keyUnjudged.read(t), Final: keyFinal.read(t),
 		CurrentReads: keyCurrentReads.read(t), Writes: keyWrites.read(t),
 		Keys: int(keyKeys.read(t)), Pause: keyPause.read(t), Timeout: keyOperationTimeout.read(t),
@@ -168,7 +168,7 @@ func (f *File) readWorkload(t table, model string, clients []table, operator []w
 		WatchRepeats: keyWatchRepeats.read(t),
 		Always:       always, Seldom: keySeldom.read(t), Clients: append(kinds, operator...),
 	}.Plan()
-	if wrong := new(workload.SettingError); errors.As(err, &wrong) {
+	if wrong := new(workplan.SettingError); errors.As(err, &wrong) {
 		if wrong.Client > 0 && wrong.Client <= len(clients) {
 			t = clients[wrong.Client-1]
 		}

@@ -20,7 +20,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/engine/linux/files"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/judge"
 	"raftsim/sim"
 )
 
@@ -56,7 +56,7 @@ func (s *syncSearch) try(t *SyncTrial) tried {
 func (v Shown) lackSyncs(lost []*files.Call) []bool {
 	lacks, isShown := make([]bool, len(lost)), map[callSite]bool{}
 	for i, c := range slices.Backward(lost) {
-		if slices.ContainsFunc(v.writes, func(w workload.Span) bool { return c.LacksSyncIn(int64(w.Began), int64(w.Ended)) }) {
+		if slices.ContainsFunc(v.writes, func(w judge.Span) bool { return c.LacksSyncIn(int64(w.Began), int64(w.Ended)) }) {
 			isShown[siteOfCall(c)] = true
 		}
 		lacks[i] = c.LacksSync || isShown[siteOfCall(c)]

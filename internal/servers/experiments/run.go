@@ -13,7 +13,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/servers/holds"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/judge"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
@@ -68,12 +68,12 @@ type Result struct {
 type Shown struct {
 	checker.Violation
 	at     sim.Time
-	until  sim.Time        // a trial can show it until then
-	writes []workload.Span // the acknowledged ones that it names
+	until  sim.Time     // a trial can show it until then
+	writes []judge.Span // the acknowledged ones that it names
 }
 
 // Show dates a violation. A trial has some timeouts more to show one from the time of the faults.
-func Show(v checker.Violation, at sim.Time, isInFaults bool, writes []workload.Span, timeout time.Duration) Shown {
+func Show(v checker.Violation, at sim.Time, isInFaults bool, writes []judge.Span, timeout time.Duration) Shown {
 	const timeoutsOfATrial = 4
 	s := Shown{Violation: v, at: at, until: sim.Never, writes: writes}
 	if isInFaults && v.Property != checker.Liveness && v.Property != checker.Bound {

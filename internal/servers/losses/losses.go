@@ -22,7 +22,7 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/disk"
 	"raftsim/internal/run/stage"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/history"
 	"raftsim/sim"
 )
 
@@ -68,7 +68,7 @@ func (t *Tracker) OpensToWrite(inode uint64, calls *native.Stack) {
 }
 
 // Follow calls losePower, and returns what the disk has lost by that.
-func (t *Tracker) Follow(losePower func()) workload.DiskLoss {
+func (t *Tracker) Follow(losePower func()) history.DiskLoss {
 	before := t.filesAtRisk()
 	losePower()
 	return t.notePowerLoss(before)
@@ -101,7 +101,7 @@ func (t *Tracker) filesAtRisk() (all []fileAtRisk) {
 }
 
 // notePowerLoss compares the files with those before the power loss. A file that is back at its last synced state is not broken.
-func (t *Tracker) notePowerLoss(before []fileAtRisk) (lost workload.DiskLoss) {
+func (t *Tracker) notePowerLoss(before []fileAtRisk) (lost history.DiskLoss) {
 	now := t.machine.Disk.FileStates()
 	lost.OldestFile = sim.Never
 	for _, f := range before {

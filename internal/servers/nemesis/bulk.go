@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/bulk"
 	"raftsim/sim"
 )
 
@@ -31,7 +31,7 @@ func bulkFault() ownFault {
 type bulkFormat struct{}
 
 func (bulkFormat) Form() string {
-	return fmt.Sprintf("like at 1.2s 12000 writes (1 to %d), which may end with over 20s", workload.MostBulkWrites)
+	return fmt.Sprintf("like at 1.2s 12000 writes (1 to %d), which may end with over 20s", bulk.MostWrites)
 }
 
 func (bulkFormat) Append(dst []byte, v sim.Value) []byte {
@@ -57,7 +57,7 @@ func (f bulkFormat) Parse(text string) (sim.Value, error) {
 		at, wrongTime := time.ParseDuration(words[1])
 		writes, wrongCount := strconv.ParseInt(words[2], 10, 64)
 		over, wrongLength := time.ParseDuration(words[5])
-		isInRange := at >= 0 && over >= 0 && writes >= 1 && writes <= workload.MostBulkWrites
+		isInRange := at >= 0 && over >= 0 && writes >= 1 && writes <= bulk.MostWrites
 		if cmp.Or(wrongTime, wrongCount, wrongLength) == nil && isInRange {
 			return sim.Value{At: int64(at), N: writes, For: int64(over)}, nil
 		}

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/servers/bulk"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/workload"
 	"raftsim/sim"
 )
 
@@ -23,8 +23,8 @@ func snapshotKeySpecs() []sim.Spec {
 		}
 	}
 	return []sim.Spec{
-		spec(purposeKeyWrites, "key-bulk-writes", keyFormat{most: workload.MostBulkWrites}),
-		spec(purposeKeyBytes, "key-bulk-bytes", keyFormat{most: workload.MostBulkBytes}),
+		spec(purposeKeyWrites, "key-bulk-writes", keyFormat{most: bulk.MostWrites}),
+		spec(purposeKeyBytes, "key-bulk-bytes", keyFormat{most: bulk.MostBytes}),
 		spec(purposeKeyJump, "key-time-jump", keyFormat{most: int64(clusterfile.LongestTimeJump), isTime: true}),
 	}
 }

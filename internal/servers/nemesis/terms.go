@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/run/disk"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -117,7 +118,7 @@ func (t *terms) sent(send Send) []sim.Disturbance {
 	}
 	t.faults = nil
 	c, now := &t.current, t.cluster.Now()
-	toClient := send.To > stage.ClientBase && send.To != workload.Inspector
+	toClient := send.To > stage.ClientBase && send.To != workplan.Inspector
 	c.serves = c.serves || toClient
 	switch {
 	case now < c.from:

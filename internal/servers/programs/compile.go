@@ -12,10 +12,10 @@ import (
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/report/status"
+	"raftsim/internal/servers/bulk"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/servers/workload"
 )
 
 // describeTypes checks the requests of gRPC, and keeps the types for their clients.
@@ -113,7 +113,7 @@ func buildAndOpen(ctx context.Context, source build.Source) (*native.Binary, err
 
 // compileBulk builds the program that stands for all further bulk clients with requests.
 func (s *Set) compileBulk(ctx context.Context) (err error) {
-	r := s.File.RoleOf(workload.FirstBulkClient, 0)
+	r := s.File.RoleOf(bulk.FirstClient, 0)
 	if r.Requests == nil || r.Requests.GRPC || s.runtime1 {
 		return nil
 	}

@@ -23,7 +23,7 @@ import (
 	"raftsim/internal/servers/programs"
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/setups"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 )
 
 // Of returns the scope of a file with its flags. A key that takes away a fault or a demand, or that excuses
@@ -200,7 +200,7 @@ func addRole(r *clusterfile.Role, t *evidence.Tested) {
 
 // addRequests adds how a client reads the responses.
 func addRequests(r *clusterfile.Role, t *evidence.Tested) {
-	t.NoteLoose(workload.RulesOfResponses(), "the keys that say what a response means", true)
+	t.NoteLoose(workplan.RulesOfResponses(), "the keys that say what a response means", true)
 	for name, request := range r.Requests.Operations {
 		addRequest(name, request, t)
 	}
@@ -214,7 +214,7 @@ func addRequests(r *clusterfile.Role, t *evidence.Tested) {
 		}
 	}
 	for _, name := range distinct(spellings) {
-		t.AddPromise(workload.RulesOfResponses(), name, 1)
+		t.AddPromise(workplan.RulesOfResponses(), name, 1)
 	}
 	if o := r.Requests.Operator; o != nil {
 		t.AddSearch(fmt.Sprintf("the requests of the operator (%08x)", checksumOf(reflect.ValueOf(o))), 1)
@@ -222,8 +222,8 @@ func addRequests(r *clusterfile.Role, t *evidence.Tested) {
 }
 
 func addRequest(operation string, r requests.Request, t *evidence.Tested) {
-	t.AddPromise(workload.RulesOfResponses(), answerRules(operation, r), 1)
-	ofExtras := evidence.Rules{"LIN/" + workload.WrongPosition, "LIN/" + workload.WrongWatch, "LIN/" + workload.WrongListing}
+	t.AddPromise(workplan.RulesOfResponses(), answerRules(operation, r), 1)
+	ofExtras := evidence.Rules{"LIN/" + workplan.WrongPosition, "LIN/" + workplan.WrongWatch, "LIN/" + workplan.WrongListing}
 	for field, value := range reflect.ValueOf(r.Extras).Fields() {
 		t.AddPromise(ofExtras, fmt.Sprintf("%s of %s (%08x)", field.Name, operation, checksumOf(value)), levelOf(!value.IsZero()))
 	}

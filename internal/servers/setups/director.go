@@ -20,7 +20,9 @@ import (
 	"raftsim/internal/servers/leaders"
 	"raftsim/internal/servers/majority"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/support"
 	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -68,10 +70,10 @@ type Director struct {
 	skipsOutage bool   // a line for one has had none
 
 	begun, completed evidence.ByName
-	outlasting       string               // the name of a line that the end of the window has cut short
-	support          *workload.Support    // nil unless the run follows the values
-	unsupported      workload.Unsupported // the aim of take-holders
-	before           evidence.Work        // its beginning
+	outlasting       string              // the name of a line that the end of the window has cut short
+	support          *support.Follower   // nil unless the run follows the values
+	unsupported      support.Unsupported // the aim of take-holders
+	before           evidence.Work       // its beginning
 }
 
 // New returns a director that has no line yet.
@@ -124,7 +126,7 @@ func (d *Director) Keeps(to sim.ProcID, ev sim.Event) bool {
 // Sent takes a write of one machine to another.
 func (d *Director) Sent(from, to sim.ProcID) {
 	switch p := d.playing; {
-	case p == nil, from != p.leader(), to == workload.Inspector:
+	case p == nil, from != p.leader(), to == workplan.Inspector:
 	case to < stage.ClientBase:
 		p.heard |= faults.SideOf(to)
 	default:

@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/support"
 	"raftsim/internal/servers/workload"
 	"raftsim/sim"
 )
@@ -18,7 +19,7 @@ func (d *Director) FollowValues() {
 		return
 	}
 	diskOf := func(server sim.ProcID) *disk.Disk { return d.cluster.Server(server).Disk }
-	d.support = d.workload.FollowValues(workload.SupportConfig{Voters: d.firstVoters, IsDue: d.nemesis.AwaitsHolders, Lacks: d.aimAtHolders, Disk: diskOf})
+	d.support = d.workload.FollowValues(support.Config{Voters: d.firstVoters, IsDue: d.nemesis.AwaitsHolders, Lacks: d.aimAtHolders, Disk: diskOf})
 	for _, server := range d.stage.Servers {
 		diskOf(server).WatchDurable(func(changed []byte) { d.support.Stores(server, changed) })
 	}
@@ -40,7 +41,7 @@ func (d *Director) LookForLoss(id sim.ProcID) {
 	}
 }
 
-func (d *Director) aimAtHolders(u workload.Unsupported) {
+func (d *Director) aimAtHolders(u support.Unsupported) {
 	if lines := d.nemesis.LacksSupport(); lines != nil {
 		d.journal.Note(0, kind.SetupStep, u.Text, "mark", 1)
 		d.unsupported, d.before = u, d.cluster.WorkSoFar()

@@ -4,14 +4,17 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/messages"
 	"raftsim/internal/servers/requests"
+	"raftsim/internal/servers/workplan"
 )
 
 func TestAdviceIfOnlySomeServersRefuse(t *testing.T) {
-	get, put := new(verb), new(verb)
-	w := &runState{history: []*operation{{verb: get, endedAt: "n1", outcome: answered}, {verb: put, endedAt: "n1", outcome: failed}}}
+	get, put := new(workplan.Verb), new(workplan.Verb)
+	w := &runState{Log: &history.Log{History: []*history.Operation{{Verb: get, EndedAt: "n1", Outcome: history.Answered}, {Verb: put, EndedAt: "n1", Outcome: history.Failed}}}}
 	for _, c := range []struct {
-		verb       *verb
+		verb       *workplan.Verb
 		text, want string
 	}{
 		{get, "n2 403 read-only replica", "add redirect = [403]"},
@@ -20,16 +23,8 @@ func TestAdviceIfOnlySomeServersRefuse(t *testing.T) {
 		{get, "n1 403", "credentials"},
 		{put, "n2 403", "credentials"},
 	} {
-		if got := w.adviceOf(&operation{verb: c.verb, endedAt: c.text[:2]}, &message{Response: c.text[3:], Advice: requests.AdviceOnLogin}); !strings.Contains(got, c.want) {
+		if got := w.adviceOf(&history.Operation{Verb: c.verb, EndedAt: c.text[:2]}, &messages.Message{Response: c.text[3:], Advice: requests.AdviceOnLogin}); !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.text, got, c.want)
-		}
-	}
-}
-
-func TestAnOperatorUsesNoKey(t *testing.T) {
-	for name, want := range map[string]string{requests.ReplaceMember: "replace-member", "get": "get k0"} {
-		if got := withKey(name, "k0"); got != want {
-			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

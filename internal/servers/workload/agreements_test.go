@@ -3,13 +3,16 @@ package workload
 import (
 	"strings"
 	"testing"
+
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 )
 
 func TestAgreements(t *testing.T) {
-	b := newBench(t, Settings{Model: "kv"})
+	b := newBench(t, workplan.Settings{Model: "kv"})
 	n1, n2 := b.Open(1, clientPath), b.Open(2, clientPath)
-	says := func(name, subject, value string) message {
-		return message{Is: "agree", Name: name, Args: []string{subject, value}}
+	says := func(name, subject, value string) messages.Message {
+		return messages.Message{Is: "agree", Name: name, Args: []string{subject, value}}
 	}
 	b.send(n1, says("one leader", "term 1", "n1"))
 	b.send(n2, says("one leader", "term 1", "n1"))
@@ -30,7 +33,7 @@ func TestAgreements(t *testing.T) {
 }
 
 func TestAgreementsKeepOnlyTheStartOfALongValue(t *testing.T) {
-	b := newBench(t, Settings{Model: "kv"})
+	b := newBench(t, workplan.Settings{Model: "kv"})
 	check, state := &assertionCheck{idleCheck: b.Replicas.idleCheck}, strings.Repeat("\U0001F600", 10_000)
 	check.agree(1, "same state", "command 1", state+"a")
 	check.agree(2, "same state", "command 1", state+"a")

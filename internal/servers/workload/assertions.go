@@ -15,6 +15,8 @@ import (
 	"raftsim/internal/run/counters"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -29,7 +31,7 @@ func newAssertionCheck(base idleCheck, earlier []check) check {
 	return &assertionCheck{idleCheck: base, own: checkOf[*ownCheck](earlier)}
 }
 
-func (ch *assertionCheck) takeMessage(who sim.ProcID, m *message) bool {
+func (ch *assertionCheck) takeMessage(who sim.ProcID, m *messages.Message) bool {
 	switch {
 	case m.Is == "assertion":
 		ch.assertion(who, m.Name, m.Text)
@@ -51,7 +53,7 @@ func (ch *assertionCheck) assertion(who sim.ProcID, name, details string) {
 	if details != "" {
 		text += fmt.Sprintf(": %.500s", details)
 	}
-	if slices.Contains(ch.plan.ignored, name) {
+	if slices.Contains(ch.Plan.Ignored, name) {
 		ch.counts.ignored++
 		ch.config.Run.Exempt(checker.ExemptIgnoredAssertion)
 		ch.note(who, kind.Told, text+" ("+ch.config.File+" says to ignore it)")
@@ -62,7 +64,7 @@ func (ch *assertionCheck) assertion(who sim.ProcID, name, details string) {
 		ch.own.trial.verdict += text
 		return
 	}
-	v := ch.violation(checker.Crash, "assertion-"+cmp.Or(slug(name), "without-name"), 0, stage.NameOf(who)+" "+text)
+	v := ch.Violation(checker.Crash, "assertion-"+cmp.Or(workplan.Slug(name), "without-name"), 0, stage.NameOf(who)+" "+text)
 	if name != "" {
 		v.Mark = logs.Shortened(name)
 	}
@@ -114,13 +116,13 @@ func (ch *assertionCheck) milestone(who sim.ProcID, name string, values ...any) 
 		ch.counts.named[at]++
 	}
 	if ch.listens() {
-		ch.note(who, kind.Situation, fmt.Sprintf("reaches the milestone %.200q", name), append(values, "name", slug(name))...)
+		ch.note(who, kind.Situation, fmt.Sprintf("reaches the milestone %.200q", name), append(values, "name", workplan.Slug(name))...)
 	}
 }
 
 // listedAt returns the position of the listed milestone that has the counter of a name, or -1.
 func (ch *assertionCheck) listedAt(name string) int {
-	return slices.IndexFunc(ch.plan.milestones, func(listed string) bool { return listed == name || slug(listed) == slug(name) })
+	return slices.IndexFunc(ch.Plan.Milestones, func(listed string) bool { return listed == name || workplan.Slug(listed) == workplan.Slug(name) })
 }
 
 // countUnlisted gives a milestone a counter of its own, unless the plan has one.
@@ -139,7 +141,7 @@ func (ch *assertionCheck) countUnlisted(name string) {
 }
 
 func counterName(milestone string) string {
-	return "milestone_" + strings.ReplaceAll(slug(milestone), "-", "_")
+	return "milestone_" + strings.ReplaceAll(workplan.Slug(milestone), "-", "_")
 }
 
 // cgoAssertion fails at each start of a program that has the SDK and no cgo. It is about the build for

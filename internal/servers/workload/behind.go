@@ -15,6 +15,8 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/messages"
 	"raftsim/sim"
 )
 
@@ -25,13 +27,13 @@ type replicaWait struct {
 	since, until sim.Time             // 0 before the wait begins or ends
 	shown        map[sim.ProcID]shown // the last inspection of each server in that time
 	goals        map[string]uint64    // by part: the highest position of a server's first state in that time
-	write        *operation           // the last attempt
+	write        *history.Operation   // the last attempt
 	violation    *checker.Violation
 }
 
 // shown is the result of an inspection.
 type shown struct {
-	states   []State
+	states   []messages.State
 	err      error
 	hasGoals bool // an inspection of this server has set them
 }
@@ -45,7 +47,7 @@ type lag struct {
 func (u *replicaWait) isUnderWay() bool { return u.since > 0 && u.until == 0 }
 
 // take takes an inspection.
-func (u *replicaWait) take(server sim.ProcID, states []State, err error) {
+func (u *replicaWait) take(server sim.ProcID, states []messages.State, err error) {
 	if !u.isUnderWay() {
 		return
 	}
@@ -70,9 +72,11 @@ func (u *replicaWait) countShowing() (count int) {
 }
 
 // newestOfEachPart drops the earlier states, which a server may also show.
-func newestOfEachPart(states []State) []State {
-	states = slices.SortedFunc(slices.Values(states), func(a, b State) int { return cmp.Or(cmp.Compare(a.Part, b.Part), cmp.Compare(b.Position, a.Position)) })
-	return slices.CompactFunc(states, func(a, b State) bool { return a.Part == b.Part })
+func newestOfEachPart(states []messages.State) []messages.State {
+	states = slices.SortedFunc(slices.Values(states), func(a, b messages.State) int {
+		return cmp.Or(cmp.Compare(a.Part, b.Part), cmp.Compare(b.Position, a.Position))
+	})
+	return slices.CompactFunc(states, func(a, b messages.State) bool { return a.Part == b.Part })
 }
 
 // planFinal keeps a client waiting, or lets it make the write.
@@ -81,18 +85,18 @@ func (ch *replicaCheck) planFinal(c *client, part finalPart) bool {
 	if part != beforeReads || how == nil || !how.AwaitsReplicas || !ch.serves || u.until > 0 {
 		return false
 	}
-	if u.since == 0 && slices.ContainsFunc(ch.history, ch.mayRemoveMember) {
-		u.until = ch.now()
+	if u.since == 0 && slices.ContainsFunc(ch.History, ch.mayRemoveMember) {
+		u.until = ch.Now()
 		return false
 	}
 	if u.since == 0 {
-		*u = replicaWait{since: ch.now(), shown: map[sim.ProcID]shown{}, goals: map[string]uint64{}}
+		*u = replicaWait{since: ch.Now(), shown: map[sim.ProcID]shown{}, goals: map[string]uint64{}}
 		ch.InspectSoon()
 	}
 	const partBeforeWrite = 5
-	waited, recovery := ch.now().Sub(u.since), ch.config.Recovery
+	waited, recovery := ch.Now().Sub(u.since), ch.config.Recovery
 	lags := ch.lagging()
-	hasWritten := u.write != nil && u.write.outcome == answered
+	hasWritten := u.write != nil && u.write.Outcome == history.Answered
 	isOwed := hasWritten || ch.leaderIsAhead(lags)
 	switch {
 	case len(lags) == 0, waited >= recovery/2 && !(isOwed && ch.areReady()): // other rules say why the cluster does not work
@@ -101,20 +105,20 @@ func (ch *replicaCheck) planFinal(c *client, part finalPart) bool {
 		ch.noteBehind(lags[0])
 		return ch.endWait()
 	case !isOwed && waited >= recovery/partBeforeWrite && c == ch.writer():
-		c.next = c.inTurn(ch.plan.verbsFor(&Request{IsWrite: true})[0], 0, 0)
-		c.next.isExtra = true
+		c.next = c.inTurn(ch.Plan.VerbsFor(true)[0], 0, 0)
+		c.next.IsExtra = true
 	default:
-		c.planned, c.beginAt = false, ch.now().Add(retryPause)
+		c.planned, c.beginAt = false, ch.Now().Add(messages.RetryPause)
 	}
 	return true
 }
 
-func (ch *replicaCheck) mayRemoveMember(o *operation) bool {
-	c := &ch.clients[o.client-1]
-	return c.kind.only != nil && !o.Final && ch.config.Inspection.MayRemove(c.proc)
+func (ch *replicaCheck) mayRemoveMember(o *history.Operation) bool {
+	c := &ch.clients[o.ClientID-1]
+	return c.kind.Only != nil && !o.Final && ch.config.Inspection.MayRemove(c.proc)
 }
 
-func (ch *replicaCheck) end(c *client, o *operation, _ *message) {
+func (ch *replicaCheck) end(c *client, o *history.Operation, _ *messages.Message) {
 	if ch.wait.isUnderWay() && o.Final && c == ch.writer() {
 		ch.wait.write = o
 	}
@@ -122,8 +126,8 @@ func (ch *replicaCheck) end(c *client, o *operation, _ *message) {
 
 // writer returns the first client that may do all operations, or nil if no operation is known to write.
 func (ch *replicaCheck) writer() *client {
-	at := slices.IndexFunc(ch.clients, func(c client) bool { return c.kind.only == nil })
-	if at < 0 || !ch.plan.HasWrites() {
+	at := slices.IndexFunc(ch.clients, func(c client) bool { return c.kind.Only == nil })
+	if at < 0 || !ch.Plan.HasWrites() {
 		return nil
 	}
 	return &ch.clients[at]
@@ -131,14 +135,14 @@ func (ch *replicaCheck) writer() *client {
 
 // endWait returns false, because the client need not wait any longer.
 func (ch *replicaCheck) endWait() bool {
-	ch.wait.until, ch.settledAt = ch.now(), ch.now()
+	ch.wait.until, ch.settledAt = ch.Now(), ch.Now()
 	return false
 }
 
 // DelaysClients reports whether that wait has left the clients less than half of the recovery so far.
 func (ch *replicaCheck) DelaysClients() bool {
 	u := &ch.wait
-	return u.isUnderWay() || u.since > 0 && ch.now() < u.until.Add(ch.config.Recovery/2)
+	return u.isUnderWay() || u.since > 0 && ch.Now() < u.until.Add(ch.config.Recovery/2)
 }
 
 // replicas returns the servers that must catch up.
@@ -186,7 +190,7 @@ func (ch *replicaCheck) lagOf(server sim.ProcID, replicas []sim.ProcID) string {
 		for _, other := range replicas {
 			for _, ahead := range u.shown[other].states {
 				if ahead.Part == s.Part && s.Position < min(ahead.Position, u.goals[s.Part]) && s.Digest != ahead.Digest {
-					return fmt.Sprintf("is at %s, while %s is at %s", s.place(), stage.NameOf(other), ahead.place())
+					return fmt.Sprintf("is at %s, while %s is at %s", s.Place(), stage.NameOf(other), ahead.Place())
 				}
 			}
 		}
@@ -196,9 +200,9 @@ func (ch *replicaCheck) lagOf(server sim.ProcID, replicas []sim.ProcID) string {
 
 // noteBehind keeps the violation back. If the final operations fail too, their rule says more.
 func (ch *replicaCheck) noteBehind(l lag) {
-	text := fmt.Sprintf("has not caught up %v after the last phase of the run began: it %s", ch.now().Sub(ch.finalAt).Round(time.Second), l.text)
+	text := fmt.Sprintf("has not caught up %v after the last phase of the run began: it %s", ch.Now().Sub(ch.finalAt).Round(time.Second), l.text)
 	ch.note(l.server, kind.Inspected, text, "mark", 1)
-	v := ch.violation(checker.Liveness, replicaBehind, uint64(l.server), stage.NameOf(l.server)+" "+text+ch.config.Inspection.LagAdvice)
+	v := ch.Violation(checker.Liveness, replicaBehind, uint64(l.server), stage.NameOf(l.server)+" "+text+ch.config.Inspection.LagAdvice)
 	v.Parts.Advice = ch.config.Inspection.LagAdvice
 	v.Against = checker.Evidence{Kind: kind.Inspected, Node: v.Node}
 	ch.wait.violation = &v

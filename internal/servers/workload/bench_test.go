@@ -9,6 +9,8 @@ import (
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/network"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
@@ -21,10 +23,10 @@ type bench struct {
 	*Workload
 	run     stage.Run
 	setup   stage.Setup
-	serve   func(o op) message
-	judge   func(history []record) message // may be nil
+	serve   func(o messages.Op) messages.Message
+	judge   func(ops []messages.Record) messages.Message // may be nil
 	devices [2]linux.Description
-	next    [2]message
+	next    [2]messages.Message
 }
 
 const (
@@ -33,7 +35,7 @@ const (
 	benchSeed = 8
 )
 
-func newBench(t *testing.T, s Settings, listed ...string) *bench {
+func newBench(t *testing.T, s workplan.Settings, listed ...string) *bench {
 	t.Helper()
 	p, err := s.Plan()
 	if err != nil {
@@ -46,7 +48,7 @@ func newBench(t *testing.T, s Settings, listed ...string) *bench {
 	b := &bench{t: t}
 	c := Config{Run: &b.run, Seed: benchSeed, Window: benchWindow, Servers: []sim.ProcID{1, 2}, Clients: 2, Keys: p.Keys, Timeout: p.Timeout, Pace: workload.Pace{Pause: p.Pause, Listed: listed != nil}}
 	b.setup = stage.Setup{Noisy: listed == nil, Seed: 1, Record: true, Window: benchWindow, Noise: func(purpose sim.Purpose) sim.Noise {
-		if purpose == PurposeOperation {
+		if purpose == workplan.PurposeOperation {
 			return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 1}, Draw: func(w *sim.Words) sim.Value { return b.Draw(w) }}
 		}
 		return sim.Noise{}
@@ -62,12 +64,12 @@ func newBench(t *testing.T, s Settings, listed ...string) *bench {
 	if err := b.run.Reset(v, b, b.setup); err != nil {
 		t.Fatal(err)
 	}
-	b.Workload = p.New(c)
+	b.Workload = New(p, c)
 	return b
 }
 
 // send writes a message in two pieces, and returns the reply.
-func (b *bench) send(d linux.Description, m message) (r reply) {
+func (b *bench) send(d linux.Description, m messages.Message) (r messages.Reply) {
 	m.Version = version
 	line, _ := json.Marshal(m)
 	d.Write(line)
@@ -89,13 +91,13 @@ func (r reader) Read(p []byte) (int, error) {
 }
 
 // play runs the clients, and returns the outcome.
-func (b *bench) play(serve func(o op) message) *contract.Outcome {
+func (b *bench) play(serve func(o messages.Op) messages.Message) *contract.Outcome {
 	b.serve = serve
 	for i := range b.devices {
 		proc := b.clients[i].proc
-		b.devices[i], b.next[i] = b.Open(proc, clientPath), message{Is: "run", Judge: b.judge != nil}
-		for _, v := range b.plan.verbs {
-			b.next[i].Operations = append(b.next[i].Operations, v.name)
+		b.devices[i], b.next[i] = b.Open(proc, clientPath), messages.Message{Is: "run", Judge: b.judge != nil}
+		for _, v := range b.Plan.Verbs {
+			b.next[i].Operations = append(b.next[i].Operations, v.Name)
 		}
 		b.run.Kernel.Host(proc, b)
 		b.run.Kernel.Schedule(sim.Event{To: proc, Kind: stage.EventTimer})
@@ -121,7 +123,7 @@ func (b *bench) Deliver(ev sim.Event) {
 	}
 	i := ev.To - stage.ClientBase - 1
 	r := b.send(b.devices[i], b.next[i])
-	switch b.next[i] = (message{Is: "next"}); {
+	switch b.next[i] = (messages.Message{Is: "next"}); {
 	case r.Op != nil:
 		b.next[i] = b.serve(*r.Op)
 	case r.Judge:
@@ -137,9 +139,9 @@ func (*bench) Describe(_ sim.Event, dst []byte) []byte { return dst }
 func (*bench) Disturb(sim.Disturbance)                 {}
 func (*bench) Look(uint32)                             {}
 
-func ok(answer any) message {
+func ok(answer any) messages.Message {
 	text, _ := json.Marshal(answer)
-	return message{Is: "ok", Answer: text}
+	return messages.Message{Is: "ok", Answer: text}
 }
 
 // store is a correct server for all built-in models.
@@ -150,8 +152,8 @@ type store struct {
 
 func newStore() *store { return &store{map[string]string{}, map[string][]string{}} }
 
-func (s *store) serve(o op) message {
-	swap := func(old, value string) message {
+func (s *store) serve(o messages.Op) messages.Message {
+	swap := func(old, value string) messages.Message {
 		same := s.values[o.Key] == old
 		if same {
 			s.values[o.Key] = value

@@ -12,30 +12,23 @@ import (
 	"time"
 
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/judge"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
 // catchUp is the progress of one client through its final watches.
 type catchUp struct {
-	task     int      // the number of its final watches that are over
-	refusals int      // of this one, for compacted positions
-	since    sim.Time // it has waited for this one
-	attempt  *stream  // the last one that it has looked at
-	deletes  int      // its attempts at the last delete
-	deleting bool     // its last operation was one of these
+	task     int           // the number of its final watches that are over
+	refusals int           // of this one, for compacted positions
+	since    sim.Time      // it has waited for this one
+	attempt  *judge.Stream // the last one that it has looked at
+	deletes  int           // its attempts at the last delete
+	deleting bool          // its last operation was one of these
 	ended    bool
-	results  []taskResult
-}
-
-type taskResult struct {
-	server   sim.ProcID
-	caughtUp bool // or else the server has refused each position
-}
-
-// overdue is a stream that has not caught up by the last deadline.
-type overdue struct {
-	stream *stream
-	when   string
+	results  []judge.FinalWatch
 }
 
 // These are the starts of a final watch. After a refusal, it takes the next one.
@@ -46,13 +39,13 @@ const (
 )
 
 func (ch *watchCheck) lags(c *client) bool {
-	p := ch.plan
-	return p.has(Watch) && !ch.of(c).ended && p.chooses(c.kind, position(p.verbs, Watch))
+	p := ch.Plan
+	return p.Has(workplan.Watch) && !ch.of(c).ended && p.Chooses(c.kind, workplan.IndexOf(p.Verbs, workplan.Watch))
 }
 
 func (ch *watchCheck) finalStart(c *client, key string) uint64 {
 	start := ch.of(c).refusals
-	if ch.Bulk.made >= longBurst && c.id > 1 { // one client is enough to go through all of these
+	if ch.Bulk.HasMadeMany() && c.id > 1 { // one client is enough to go through all of these
 		start = max(start, fromLasting)
 	}
 	switch start {
@@ -61,7 +54,7 @@ func (ch *watchCheck) finalStart(c *client, key string) uint64 {
 	case fromLasting:
 		return ch.resumeAt(c, key)
 	}
-	_, newest := ch.newestWrite(ch.scopeOf(c, key))
+	_, newest := ch.judged.NewestWrite(ch.scopeOf(c, key))
 	return newest
 }
 
@@ -78,23 +71,23 @@ func (ch *watchCheck) planFinal(c *client, part finalPart) bool {
 	}
 	state.deleting = false
 	if state.since == 0 {
-		state.since, state.attempt = ch.now(), state.slots[briefSlot]
+		state.since, state.attempt = ch.Now(), state.slots[briefSlot]
 	}
-	c.beginAt = ch.now().Add(min(longestSleep, betweenLooks+time.Duration(ch.now()-state.since)))
+	c.beginAt = ch.Now().Add(min(messages.LongestSleep, betweenLooks+time.Duration(ch.Now()-state.since)))
 	for ch.hasFinalWatch(c) {
 		turn := int(c.id) + state.task
-		c.next = choice{verb: position(ch.plan.verbs, Watch), key: turn % ch.config.Keys, server: c.servers[turn%len(c.servers)]}
+		c.next = workplan.Choice{Verb: workplan.IndexOf(ch.Plan.Verbs, workplan.Watch), Key: turn % ch.config.Keys, Server: c.servers[turn%len(c.servers)]}
 		if !ch.endsFinalWatch(c) {
 			return true
 		}
 		state.task++
-		state.refusals, state.since, state.attempt = fromLasting, ch.now(), state.slots[briefSlot]
+		state.refusals, state.since, state.attempt = fromLasting, ch.Now(), state.slots[briefSlot]
 	}
 	switch s := state.slots[lastingSlot]; {
-	case s == nil, s.end != "", ch.owedTo(s) == nil:
+	case s == nil, s.End != "", !ch.judged.Owes(s):
 	case ch.isConnected(s):
 		return true
-	case !s.keepsAlive:
+	case !s.KeepsAlive:
 		ch.excusesSilence = true
 	}
 	if ch.owesLastDelete(c) {
@@ -106,20 +99,20 @@ func (ch *watchCheck) planFinal(c *client, part finalPart) bool {
 }
 
 func (ch *watchCheck) owesLastDelete(c *client) bool {
-	p := ch.plan
-	if !p.watchesSkip || ch.of(c).deletes > 0 {
+	p := ch.Plan
+	if !p.WatchesSkip || ch.of(c).deletes > 0 {
 		return false
 	}
 	othersLag := slices.ContainsFunc(ch.clients, func(other client) bool { return other.id != c.id && ch.lags(&other) })
-	at := position(p.verbs, "delete")
-	canDelete := at >= 0 && p.verbs[at].weight > 0 && p.chooses(c.kind, at)
+	at := workplan.IndexOf(p.Verbs, "delete")
+	canDelete := at >= 0 && p.Verbs[at].Weight > 0 && p.Chooses(c.kind, at)
 	return canDelete && !othersLag
 }
 
 // planLastDelete deletes the key of the client's final write, and lets its final watches begin again.
 func (ch *watchCheck) planLastDelete(c *client) {
-	c.next, c.beginAt = c.inTurn(position(ch.plan.verbs, "delete"), int(c.id)%ch.config.Keys, 0), ch.now()
-	c.next.isExtra = true
+	c.next, c.beginAt = c.inTurn(workplan.IndexOf(ch.Plan.Verbs, "delete"), int(c.id)%ch.config.Keys, 0), ch.Now()
+	c.next.IsExtra = true
 	state := ch.of(c)
 	state.deletes++
 	state.deleting = true
@@ -133,35 +126,35 @@ func (ch *watchCheck) hasFinalWatch(c *client) bool {
 // endsFinalWatch reports whether the client is done with the watch c.next. Otherwise it may let an attempt begin now.
 func (ch *watchCheck) endsFinalWatch(c *client) bool {
 	state := ch.of(c)
-	write, _ := ch.newestWrite(ch.scopeOf(c, fmt.Sprint("k", c.next.key)))
+	write, _ := ch.judged.NewestWrite(ch.scopeOf(c, fmt.Sprint("k", c.next.Key)))
 	switch s := state.slots[briefSlot]; {
-	case write == nil, ch.gone(c.next.server), ch.unchecked != "":
+	case write == nil, ch.gone(c.next.Server), ch.judges.WhyUnchecked() != "":
 		return true
 	case s == state.attempt:
-		c.beginAt = ch.now()
-	case ch.owedTo(s) == nil, s.compacted && state.refusals == fromNewest:
-		state.results = append(state.results, taskResult{server: c.next.server, caughtUp: ch.owedTo(s) == nil})
+		c.beginAt = ch.Now()
+	case !ch.judged.Owes(s), s.Compacted && state.refusals == fromNewest:
+		state.results = append(state.results, judge.FinalWatch{Server: c.next.Server, CaughtUp: !ch.judged.Owes(s)})
 		return true
-	case s.compacted:
+	case s.Compacted:
 		state.refusals++
-		state.attempt, c.beginAt = s, ch.now()
-	case s.end != "", s.by.outcome != answered:
+		state.attempt, c.beginAt = s, ch.Now()
+	case s.End != "", s.By.Outcome != history.Answered:
 		state.attempt = s
 	}
 	return false
 }
 
 // isConnected reports whether no fault can have ended the connection of an open stream without a sign.
-func (ch *watchCheck) isConnected(s *stream) bool {
+func (ch *watchCheck) isConnected(s *judge.Stream) bool {
 	for _, server := range ch.config.Servers {
-		if stage.NameOf(server) == s.by.endedAt && ch.gone(server) {
+		if stage.NameOf(server) == s.By.EndedAt && ch.gone(server) {
 			return false
 		}
 	}
-	if s.keepsAlive || ch.faults() == 0 && len(ch.ends) == 0 {
-		return s.by.outcome == answered || len(s.Events) > 0
+	if _, hasEnded := ch.FirstEnd(); s.KeepsAlive || ch.faults() == 0 && !hasEnded {
+		return s.By.Outcome == history.Answered || len(s.Events) > 0
 	}
-	return slices.ContainsFunc(ch.history, func(o *operation) bool { return o.Final && o.Value == s.value })
+	return slices.ContainsFunc(ch.History, func(o *history.Operation) bool { return o.Final && o.Value == s.Value })
 }
 
 // overdue blames a watch only if it has been silent for a quarter of the last phase.
@@ -174,13 +167,13 @@ func (ch *watchCheck) overdue(when string) {
 	if ch.hasFinalWatch(c) {
 		s = ch.of(c).slots[briefSlot]
 	}
-	hadTime := s != nil && ch.of(c).since > 0 && ch.now()-max(ch.of(c).since, s.heardAt) >= (ch.now()-ch.finalAt)/4
+	hadTime := s != nil && ch.of(c).since > 0 && ch.Now()-max(ch.of(c).since, s.HeardAt) >= (ch.Now()-ch.finalAt)/4
 	// TCP can wait as long as the faults have lasted before it sends again, and keep-alive needs a second.
-	if hadTime && !s.by.Final && ch.faults() > 0 {
-		hadTime = ch.now()-ch.finalAt > (ch.finalAt - s.by.began).Add(time.Second)
+	if hadTime && !s.By.Final && ch.faults() > 0 {
+		hadTime = ch.Now()-ch.finalAt > (ch.finalAt - s.By.Began).Add(time.Second)
 	}
-	if hadTime && ch.owedTo(s) != nil {
-		ch.late = &overdue{stream: s, when: when}
+	if hadTime && ch.judged.Owes(s) {
+		ch.judged.NoteLate(s, when)
 		return
 	}
 	ch.cutOff = fmt.Sprintf("the watches had too little time to catch up %s: raise recovery under [faults]", when)

@@ -3,27 +3,23 @@ package workload
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/judge"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
 
-// checkKind is a row of checkKinds. All functions but start may be nil.
+// checkKind is a row of checkKinds. If the check has keys in the table [workload], package workplan has a row for them.
 type checkKind struct {
 	name string
 	// rules has the signatures of its violations.
 	rules evidence.Rules
-	// operations returns the optional operations that the check adds to a model.
-	operations func(model string) map[string]Answer
-	// plan takes the check's keys of the table [workload].
-	plan func(*Plan, *Settings) *SettingError
-	// promises adds how much these keys demand.
-	promises func(*Plan, *evidence.Tested)
 	// start returns the check of one run. It is idle if the plan asks nothing of it.
 	start func(base idleCheck, earlier []check) check
 }
@@ -31,29 +27,17 @@ type checkKind struct {
 // checkKinds lists all checks. Each sees the violations of the earlier ones, so that it can leave out their consequences.
 func checkKinds() []checkKind {
 	ofKeys := evidence.Rules{
-		"LIN/not-linearizable", "LIN/dropped-took-effect", "SESS/stale-read-of-no-state", "SESS/read-went-back", "DUR/" + writeLost, "SMS/servers-disagree",
+		"LIN/not-linearizable", "LIN/dropped-took-effect", "SESS/stale-read-of-no-state", "SESS/read-went-back", "DUR/" + judge.WriteLost, "SMS/servers-disagree",
 	}
 	return []checkKind{
-		{name: "keys", rules: ofKeys, start: newKeyCheck, promises: (*Plan).readPromises},
-		{
-			name: "transactions", rules: evidence.Rules{"LIN/" + NotIsolated, "LIN/" + WrongListing},
-			start: newTransactionCheck, operations: transactionOperations, plan: (*Plan).planTransactions, promises: (*Plan).isolationPromises,
-		},
-		{
-			name: "leases", rules: evidence.Rules{"LIN/" + LeaseEndedEarly, "LIVE/" + LeaseNeverEnds},
-			start: newLeaseCheck, operations: leaseOperations, plan: (*Plan).planLeases, promises: (*Plan).leasePromises,
-		},
-		{
-			name: "positions", rules: evidence.Rules{"LIN/" + WrongPosition},
-			start: newPositionCheck, operations: positionOperations, plan: (*Plan).planPositions, promises: (*Plan).positionPromises,
-		},
-		{
-			name: "watches", rules: evidence.Rules{"LIN/" + WrongWatch},
-			start: newWatchCheck, operations: watchOperations, plan: (*Plan).planWatches, promises: (*Plan).watchPromises,
-		},
+		{name: "keys", rules: ofKeys, start: newKeyCheck},
+		{name: "transactions", rules: evidence.Rules{"LIN/" + workplan.NotIsolated, "LIN/" + workplan.WrongListing}, start: newTransactionCheck},
+		{name: "leases", rules: evidence.Rules{"LIN/" + workplan.LeaseEndedEarly, "LIVE/" + workplan.LeaseNeverEnds}, start: newLeaseCheck},
+		{name: "positions", rules: evidence.Rules{"LIN/" + workplan.WrongPosition}, start: newPositionCheck},
+		{name: "watches", rules: evidence.Rules{"LIN/" + workplan.WrongWatch}, start: newWatchCheck},
 		{name: "own checker", rules: evidence.Rules{"LIN/own-judge"}, start: newOwnCheck},
-		{name: "bulk writes", start: newBulkCheck},                                          // its violations have the rules of the keys
-		{name: "assertions", start: newAssertionCheck, promises: (*Plan).assertionPromises}, // each has a rule of its own
+		{name: "bulk writes", start: newBulkCheck},     // its violations have the rules of the keys
+		{name: "assertions", start: newAssertionCheck}, // each has a rule of its own
 		{name: "replicas", rules: evidence.Rules{"SMS/" + replicasDiffer, "LIVE/" + replicaBehind}, start: newReplicaCheck},
 		{name: "progress", rules: evidence.Rules{"LIVE/quorum-without-answer"}, start: newProgressCheck},
 	}
@@ -73,15 +57,15 @@ type check interface {
 	// not ordinary already has an aim, such as the moment of a fault.
 	redraw(c *client, words *sim.Words, drawn sim.Value, isOrdinary bool) sim.Value
 	// begin sets the inputs of an operation. They may depend only on its line, and on the history so far.
-	begin(o *operation)
+	begin(o *history.Operation)
 	// takeResults follows each message that has added to o.results.
-	takeResults(c *client, o *operation)
+	takeResults(c *client, o *history.Operation)
 	// takeAnswer reads o.answer. If that has a wrong form, it returns the right one in words.
-	takeAnswer(c *client, o *operation) (needs string)
+	takeAnswer(c *client, o *history.Operation) (needs string)
 	// end takes an operation that has got a response or an error.
-	end(c *client, o *operation, m *message)
+	end(c *client, o *history.Operation, m *messages.Message)
 	// takeMessage takes a message that any process may send at any time. It reports whether it is for this check.
-	takeMessage(who sim.ProcID, m *message) bool
+	takeMessage(who sim.ProcID, m *messages.Message) bool
 	// planFinal sets the next operation or wait of a client after the faults. It reports false if it has none in this part.
 	planFinal(c *client, part finalPart) bool
 	// lags reports whether the client has yet to end the part catchingUp.
@@ -89,7 +73,7 @@ type check interface {
 	// overdue is called if the last deadline comes in that part. when is that of Workload.Overdue.
 	overdue(when string)
 	// judge adds the violations in the history, or says why it cannot decide.
-	judge(*verdict)
+	judge(*verdicts)
 	// addEvidence adds what the check had to check. It is called after judge.
 	addEvidence(*evidence.Counts)
 	// hadWork reports whether the run could have broken its rules. It is called after addEvidence. idleCheck lacks it, so each check must say.
@@ -106,46 +90,27 @@ const (
 	catchingUp // all clients have ended the other parts, so none writes any more
 )
 
-// verdict is what the checks have found in a history so far.
-type verdict struct {
-	workload.Judgement
-	wrongKeys []string            // whose operations have no legal order
-	ofClient  []checker.Violation // of the client program; these keep their order, and come last
-}
-
 // idleCheck does nothing. Each check embeds it, and replaces the methods that it needs.
 type idleCheck struct{ *runState }
 
 func (idleCheck) redraw(_ *client, _ *sim.Words, drawn sim.Value, _ bool) sim.Value { return drawn }
-func (idleCheck) begin(*operation)                                                  {}
-func (idleCheck) takeResults(*client, *operation)                                   {}
-func (idleCheck) takeAnswer(*client, *operation) string                             { return "" }
-func (idleCheck) end(*client, *operation, *message)                                 {}
-func (idleCheck) takeMessage(sim.ProcID, *message) bool                             { return false }
+func (idleCheck) begin(*history.Operation)                                          {}
+func (idleCheck) takeResults(*client, *history.Operation)                           {}
+func (idleCheck) takeAnswer(*client, *history.Operation) string                     { return "" }
+func (idleCheck) end(*client, *history.Operation, *messages.Message)                {}
+func (idleCheck) takeMessage(sim.ProcID, *messages.Message) bool                    { return false }
 func (idleCheck) planFinal(*client, finalPart) bool                                 { return false }
 func (idleCheck) lags(*client) bool                                                 { return false }
 func (idleCheck) overdue(string)                                                    {}
-func (idleCheck) judge(*verdict)                                                    {}
+func (idleCheck) judge(*verdicts)                                                   {}
 func (idleCheck) addEvidence(*evidence.Counts)                                      {}
-
-// OptionalOperationsOf returns the operations that a built-in model has only if Settings.Operations names them. Anywhere
-// else, such a name is that of an unjudged operation.
-func OptionalOperationsOf(model string) map[string]Answer {
-	all := map[string]Answer{}
-	for _, k := range checkKinds() {
-		if k.operations != nil {
-			maps.Copy(all, k.operations(strings.ToLower(strings.TrimSpace(model))))
-		}
-	}
-	return all
-}
 
 func (w *Workload) startChecks() {
 	for _, k := range checkKinds() {
 		w.checks = append(w.checks, k.start(idleCheck{w.runState}, w.checks))
 	}
 	w.Keys, w.Positions = checkOf[*keyCheck](w.checks), checkOf[*positionCheck](w.checks)
-	w.Bulk = checkOf[*bulkCheck](w.checks)
+	w.Bulk = checkOf[*bulkCheck](w.checks).writers
 	w.Replicas, w.Progress, w.Own = checkOf[*replicaCheck](w.checks), checkOf[*progressCheck](w.checks), checkOf[*ownCheck](w.checks)
 }
 
@@ -161,7 +126,7 @@ func checkOf[T check](all []check) T {
 
 // judge asks all checks for their verdicts on the history.
 func (w *Workload) judge() workload.Judgement {
-	var v verdict
+	var v verdicts
 	for _, ch := range w.checks {
 		ch.judge(&v)
 		if v.Contradiction != "" {
@@ -169,7 +134,7 @@ func (w *Workload) judge() workload.Judgement {
 		}
 	}
 	slices.SortStableFunc(v.Violations, func(a, b checker.Violation) int { return cmp.Compare(a.Step, b.Step) })
-	w.foundLoss = slices.ContainsFunc(v.Violations, func(v checker.Violation) bool { return IsLoss(v) && v.Harm.AfterRestart })
+	w.foundLoss = slices.ContainsFunc(v.Violations, func(v checker.Violation) bool { return judge.IsLoss(v) && v.Harm.AfterRestart })
 	v.Violations = append(v.Violations, v.ofClient...)
 	return v.Judgement
 }
@@ -182,4 +147,10 @@ func (run *runState) firstLagging(ch check) *client {
 		}
 	}
 	return nil
+}
+
+// verdicts is what all checks have found.
+type verdicts struct {
+	judge.Verdict
+	ofClient []checker.Violation // of the client program; these keep their order, and come last
 }

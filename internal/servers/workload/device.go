@@ -3,14 +3,17 @@ package workload
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
 
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/run/stage"
-	"raftsim/internal/servers/requests"
+	"raftsim/internal/servers/bulk"
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/judge"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -45,12 +48,13 @@ type device struct {
 	proc     sim.ProcID
 	take     func(line []byte)
 	in, out  []byte
-	client   *client     // after the process has called simclient.Run
-	bulk     *bulkClient // likewise
+	client   *client      // after the process has called simclient.Run
+	bulk     *bulk.Writer // likewise
 
 	lines       int  // that the process has written
 	owesOutcome bool // of an operation
 	responder   responder
+	pending     *judge.Started // the last one, if the run has a Diversion
 }
 
 // Write implements linux.Description.
@@ -89,56 +93,6 @@ func (d *device) Stat() linux.Stat {
 // the machine goes on where this one has ended.
 func (d *device) Close() {}
 
-// message, reply and op are specified in docs/reference/client-messages.md.
-type message struct {
-	Version    int
-	Is         string
-	Name, Text string
-	Options    []string
-	Requests   []string
-	Answer     json.RawMessage
-	Operations []string
-	Judge      bool
-	Calls      []int64
-	More       bool
-	Args       []string
-	Positions  []involved
-	Server     string // the last one that an operation has asked
-
-	// Only the client of package requests sets these, at the end of an operation.
-	Advice string // a sentence on the key of cluster.toml that would cover the answer; "" if one does
-
-	Redirects []redirect // those that it has followed
-	// The type report of that package explains these.
-	Response                       string
-	OwnError, Undeclared, Operator bool
-	Attempts                       []struct{ Request, Server, Result string }
-}
-
-// redirect is that of package requests.
-type redirect struct{ Server, Answer, Location string }
-
-type reply struct {
-	Servers   []string         `json:",omitempty"`
-	Faults    []string         `json:",omitempty"`
-	Op        *op              `json:",omitempty"`
-	Timeout   time.Duration    `json:",omitempty"`
-	Wait      time.Duration    `json:",omitempty"`
-	Judge     bool             `json:",omitempty"`
-	History   []record         `json:",omitempty"`
-	Positions []involved       `json:",omitempty"`
-	Inputs    *requests.Inputs `json:",omitempty"`
-}
-
-type op struct {
-	Client                        string
-	Number                        uint64
-	Name, Server, Key, Value, Old string
-	Final                         bool
-	Draw                          uint32 `json:",omitempty"`
-	Only                          string `json:",omitempty"`
-}
-
 // answer takes a message, and prepares the reply.
 func (d *device) answer(line []byte) {
 	w := d.workload
@@ -149,28 +103,28 @@ func (d *device) answer(line []byte) {
 	}
 	if w.mistake != nil {
 		// The program sleeps until the run has ended. If it got an error, its exit would look like a failure.
-		r = reply{Wait: time.Hour}
+		r = messages.Reply{Wait: time.Hour}
 	}
-	d.out = append(r.appendTo(d.out), '\n')
+	d.out = append(r.AppendTo(d.out), '\n')
 }
 
 // replyTo returns an error if the line is not a right message.
-func (d *device) replyTo(line []byte) (reply, error) {
-	m, err := parseMessage(line)
+func (d *device) replyTo(line []byte) (messages.Reply, error) {
+	m, err := messages.Parse(line)
 	switch {
 	case d.workload.mistake != nil:
-		return reply{}, nil
+		return messages.Reply{}, nil
 	case m.Version > version:
-		return reply{}, fmt.Errorf("that is the format of another release: use Version %d, or the simclient that came with this simrun", version)
+		return messages.Reply{}, fmt.Errorf("that is the format of another release: use Version %d, or the simclient that came with this simrun", version)
 	case err != nil:
-		return reply{}, err
+		return messages.Reply{}, err
 	case m.Version == 1:
 		return d.handleVersion1(&m), nil
 	case m.Version != version:
-		return reply{}, fmt.Errorf(`each message needs "Version":%d`, version)
+		return messages.Reply{}, fmt.Errorf(`each message needs "Version":%d`, version)
 	}
 	if err := d.checkFormat(&m); err != nil {
-		return reply{}, err
+		return messages.Reply{}, err
 	}
 	if server := cmp.Or(m.Server, d.responder.server); server != "" {
 		m.Server = d.serverNamed(server)
@@ -184,81 +138,102 @@ func (d *device) replyTo(line []byte) (reply, error) {
 	return r, nil
 }
 
-func (d *device) handle(m *message) reply {
+func (d *device) handle(m *messages.Message) messages.Reply {
 	r := d.dispatch(m)
 	if d.workload.config.Diversion != nil {
-		r.Op = d.workload.divert(d, m, r.Op)
+		r.Op = d.divert(m, r.Op)
 	}
 	return r
 }
 
-func (d *device) dispatch(m *message) reply {
+// divert takes a message of a client and its next operation, or nil. It returns the operation that the client gets.
+func (d *device) divert(m *messages.Message, next *messages.Op) *messages.Op {
+	w := d.workload
+	if d.pending != nil && m.Is == "ok" {
+		w.config.Diversion.Responded(*d.pending, m.Answer)
+	}
+	if next == nil {
+		return nil
+	}
+	d.pending = new(judge.StartOf(*next, w.Now()))
+	if !w.config.Diversion.Diverts(*d.pending) {
+		return next
+	}
+	diverted := *next
+	diverted.Key = history.KeyName(w.config.Keys)
+	return &diverted
+}
+
+func (d *device) dispatch(m *messages.Message) messages.Reply {
 	w, c := d.workload, d.client
 	busy := c != nil && c.current != nil
 	judges := c != nil && w.Own.Judges(c.proc)
 	for _, ch := range w.checks {
 		if ch.takeMessage(d.proc, m) {
-			return reply{}
+			return messages.Reply{}
 		}
 	}
 	switch {
 	case m.Is == "servers":
-		return reply{Servers: hostNames(w.config.Servers)}
+		return messages.Reply{Servers: workplan.HostNames(w.config.Servers)}
 	case m.Is == "retired":
-		return reply{Servers: hostNames(w.retiredServers())}
+		return messages.Reply{Servers: workplan.HostNames(w.retiredServers())}
 	case m.Is == "faults" && w.config.Faults == nil:
-		return reply{}
+		return messages.Reply{}
 	case m.Is == "faults":
-		return reply{Faults: w.config.Faults()}
+		return messages.Reply{Faults: w.config.Faults()}
 	case isAction(m.Is):
 		w.order(d.proc, m)
-		return reply{}
+		return messages.Reply{}
 	case m.Is == "responded":
 		d.takeResponder(m)
-		return reply{}
-	case m.Is == "mistake" && IsBulkClient(d.proc):
+		return messages.Reply{}
+	case m.Is == "mistake" && bulk.IsClient(d.proc):
 		w.misuse(d.proc, "%.500s. This client makes bulk writes to further keys: bulk_writes = 0 under [snapshots] turns them off", sim.Printable(m.Text))
 	case m.Is == "mistake":
 		w.misuse(d.proc, "%.500s", sim.Printable(m.Text))
-	case IsBulkClient(d.proc):
-		return w.Bulk.serve(d, m)
+	case bulk.IsClient(d.proc):
+		if m.Is == "run" {
+			d.bulk = cmp.Or(w.Bulk.Attach(d.proc), d.bulk)
+		}
+		return w.Bulk.Serve(d.bulk, m)
 	case m.Is == "inputs", m.Is == "results":
 		if c == nil {
-			return reply{}
+			return messages.Reply{}
 		}
 		return c.exchangeExtras(m)
-	case d.proc == Inspector:
+	case d.proc == workplan.Inspector:
 		return w.Replicas.inspect(m)
 	case m.Is == "run":
 		d.run(m)
 	case m.Is == "ok" && busy:
 		c.complete(m)
 	case m.Is == "failed" && busy:
-		c.abandon(failed, m)
+		c.abandon(history.Failed, m)
 	case m.Is == "unknown" && busy:
-		c.current.tried = m.Answer
-		c.abandon(unknown, m)
+		c.current.Tried = m.Answer
+		c.abandon(history.Unknown, m)
 	case (m.Is == "accepted" || m.Is == "rejected" || m.Is == "undecided") && judges:
 		w.Own.takeVerdict(m)
 		if m.More {
-			return reply{}
+			return messages.Reply{}
 		}
 	case m.Is != "next" || c == nil || busy:
 		w.misuse(d.proc, "writes %.40q to %s out of turn, as its line %d. See %s", m.Is, clientPath, d.lines, formatPage)
 	}
 	if w.mistake != nil {
-		return reply{}
+		return messages.Reply{}
 	}
 	return d.client.instruct()
 }
 
 // run takes the first message of simclient.Run.
-func (d *device) run(m *message) {
+func (d *device) run(m *messages.Message) {
 	w, id := d.workload, int(d.proc)-int(stage.ClientBase)
 	missing := -1
 	if c := w.clientOf(d.proc); c != nil {
-		for at, v := range slices.Backward(w.plan.verbs) {
-			if (w.plan.chooses(c.kind, at) || slices.Contains(c.kind.final, at)) && !slices.Contains(m.Operations, v.name) {
+		for at, v := range slices.Backward(w.Plan.Verbs) {
+			if (w.Plan.Chooses(c.kind, at) || slices.Contains(c.kind.Final, at)) && !slices.Contains(m.Operations, v.Name) {
 				missing = at
 			}
 		}
@@ -269,13 +244,13 @@ func (d *device) run(m *message) {
 	case d.client != nil:
 		w.misuse(d.proc, "calls simclient.Run twice: for more operations at a time, raise the number of clients in %s", w.config.File)
 	case missing >= 0:
-		w.misuse(d.proc, "has no function for the operation %s: add one, or list only the others in workload.operations of %s", w.plan.verbs[missing].name, w.config.File)
-	case id == 1 && w.plan.model == ownModel && !m.Judge:
+		w.misuse(d.proc, "has no function for the operation %s: add one, or list only the others in workload.operations of %s", w.Plan.Verbs[missing].Name, w.config.File)
+	case id == 1 && w.Plan.Model == workplan.OwnModel && !m.Judge:
 		w.misuse(d.proc, "has no Judge, so nothing would check the model own: set Judge in simclient.Client, or pass judge to simclient.run")
 	default:
 		c := &w.clients[id-1]
 		if d.client, c.ran = c, true; c.current != nil {
-			c.abandon(unknown, &message{Text: "the process of the client has ended"})
+			c.abandon(history.Unknown, &messages.Message{Text: "the process of the client has ended"})
 		}
 		w.Own.takeStart(c, m.Judge)
 	}

@@ -7,6 +7,10 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/support"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -16,30 +20,30 @@ type Request struct {
 	Key     int // modulo the number of keys
 	Server  sim.ProcID
 
-	begun *operation
+	begun *history.Operation
 }
 
 // HasBegun reports whether a client has taken the request.
 func (r *Request) HasBegun() bool { return r.begun != nil }
 
 // HasReachedItsServer reports whether that client has asked Server itself.
-func (r *Request) HasReachedItsServer() bool { return r.begun != nil && r.begun.asked == r.Server }
+func (r *Request) HasReachedItsServer() bool { return r.begun != nil && r.begun.Asked == r.Server }
 
 // HasEnded reports whether that client has a response or an error.
-func (r *Request) HasEnded() bool { return r.begun != nil && r.begun.ended != 0 }
+func (r *Request) HasEnded() bool { return r.begun != nil && r.begun.Ended != 0 }
 
 // IsAnswered reports whether it has a response.
-func (r *Request) IsAnswered() bool { return r.begun != nil && r.begun.outcome == answered }
+func (r *Request) IsAnswered() bool { return r.begun != nil && r.begun.Outcome == history.Answered }
 
 // Name returns the operation of a request that has begun.
 func (r *Request) Name() string { return r.begun.Name }
 
 // Reason returns the error of a request that has ended without a response.
-func (r *Request) Reason() string { return r.begun.reason }
+func (r *Request) Reason() string { return r.begun.Reason }
 
 // Evidence points to a request that has begun.
 func (r *Request) Evidence() checker.Evidence {
-	return checker.Evidence{}.With(r.begun.client, r.begun.Number)
+	return checker.Evidence{}.With(r.begun.ClientID, r.begun.Number)
 }
 
 // Direct gives a request to the next free client, in place of any earlier one. With nil, the clients only wait.
@@ -53,72 +57,27 @@ func (w *Workload) IsIdle() bool {
 // EndDirection lets the clients go on with the operations of the case.
 func (w *Workload) EndDirection() { w.isDirected, w.request = false, nil }
 
-func (c *client) followDirection() reply {
+func (c *client) followDirection() messages.Reply {
 	w, r := c.workload, c.workload.request
-	if r == nil || r.HasBegun() || c.kind.only != nil {
-		return reply{Wait: w.timeBetweenLooks()}
+	if r == nil || r.HasBegun() || c.kind.Only != nil {
+		return messages.Reply{Wait: w.timeBetweenLooks()}
 	}
-	server, asksIt := r.Server, func(c client) bool { return c.kind.only == nil && slices.Contains(c.servers, r.Server) }
+	server, asksIt := r.Server, func(c client) bool { return c.kind.Only == nil && slices.Contains(c.servers, r.Server) }
 	if !slices.ContainsFunc(w.clients, asksIt) { // the clients ask a proxy
 		server = c.servers[c.begun%uint64(len(c.servers))]
 	} else if !asksIt(*c) {
-		return reply{Wait: w.timeBetweenLooks()}
+		return messages.Reply{Wait: w.timeBetweenLooks()}
 	}
-	verbs := w.plan.verbsFor(r)
+	verbs := w.Plan.VerbsFor(r.IsWrite)
 	next, planned := c.next, c.planned
-	c.next = choice{verb: verbs[c.begun%uint64(len(verbs))], key: r.Key % w.config.Keys, server: server}
+	c.next = workplan.Choice{Verb: verbs[c.begun%uint64(len(verbs))], Key: r.Key % w.config.Keys, Server: server}
 	o := c.begin()
 	r.begun, c.next, c.planned = c.current, next, planned
-	return reply{Op: o, Timeout: w.config.Timeout}
+	return messages.Reply{Op: o, Timeout: w.config.Timeout}
 }
 
-// verbsFor falls back on the final operations, which begin with a read and a write.
-func (p *Plan) verbsFor(r *Request) []int {
-	declared, usual := p.currentReads, p.final[0]
-	if r.IsWrite {
-		declared, usual = p.writes, p.firstWrite()
-	}
-	if declared == nil {
-		return []int{usual}
-	}
-	return declared
-}
-
-// HasCurrentReads reports whether an operation is known to return the newest value.
-func (p *Plan) HasCurrentReads() bool { return p.currentReads != nil || p.WritesValues() && !p.weak() }
-
-// HasWrites reports whether an operation is known to change its key.
-func (p *Plan) HasWrites() bool { return p.writes != nil || p.WritesValues() }
-
-// HasOwnModel reports whether only the client program judges the history.
-func (p *Plan) HasOwnModel() bool { return p.model == ownModel }
-
-// chooseDirected reads Settings.CurrentReads and Settings.Writes.
-func (p *Plan) chooseDirected(s *Settings) (err *SettingError) {
-	if p.currentReads, err = p.declaredVerbs("current_reads", s.CurrentReads); err != nil {
-		return err
-	}
-	if p.writes, err = p.declaredVerbs("writes", s.Writes); err != nil {
-		return err
-	}
-	if at := slices.IndexFunc(s.Writes, func(name string) bool { return slices.Contains(s.CurrentReads, name) }); at >= 0 {
-		return wrong("writes", "has %s, which is also in current_reads: remove it from one of them", s.Writes[at])
-	}
-	return nil
-}
-
-func (p *Plan) declaredVerbs(key string, names []string) (all []int, _ *SettingError) {
-	for _, name := range names {
-		switch at := position(p.verbs, name); {
-		case !p.HasOwnModel():
-			return nil, wrong(key, "is only for the model own: remove it for the model %s", p.model)
-		case at < 0:
-			return nil, wrong(key, "has %s, but there are only the operations %s", name, verbNames(p.verbs))
-		case p.verbs[at].reserved:
-			return nil, wrong(key, "has %s, which a table of clients reserves: name an operation of the other clients", name)
-		default:
-			all = append(all, at)
-		}
-	}
-	return all, nil
+// FollowValues returns a follower that learns of each further response.
+func (w *Workload) FollowValues(c support.Config) *support.Follower {
+	w.support = support.New(w.Log, w.config.Servers, c)
+	return w.support
 }

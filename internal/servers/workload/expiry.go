@@ -4,32 +4,33 @@ package workload
 // expires, while the clients ask for it ever closer to that moment. Each run does so once more after the faults.
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
-	"raftsim/checker"
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/judge"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
 const (
-	heldKey        = 0
 	leasesOfWindow = 12 // bounds the operations for a short ttl
 	lastPartOfTTL  = 32 // in which the clients stop asking
 	holdingSeeds   = 67 // percent
 )
 
-// lastLease returns the last operation that has, or may have, got a lease of heldKey. It returns nil after a release.
-func (ch *leaseCheck) lastLease() *operation {
-	var open *operation
-	for _, o := range slices.Backward(ch.history) {
+// lastLease returns the last operation that has, or may have, got a lease of HeldKey. It returns nil after a release.
+func (ch *leaseCheck) lastLease() *history.Operation {
+	var open *history.Operation
+	for _, o := range slices.Backward(ch.History) {
 		switch {
-		case o.key != heldKey:
-		case o.gotLease() && (open == nil || open.began < o.began.Add(ch.plan.TTL)):
+		case o.KeyNumber != judge.HeldKey:
+		case o.GotLease() && (open == nil || open.Began < o.Began.Add(ch.Plan.TTL)):
 			return o
-		case o.did:
+		case o.Did:
 			return open
-		case open == nil && o.outcome == unknown && o.verb.does == acquires:
+		case open == nil && o.Outcome == history.Unknown && o.Verb.Does == workplan.Acquires:
 			open = o
 		}
 	}
@@ -37,17 +38,17 @@ func (ch *leaseCheck) lastLease() *operation {
 }
 
 // timeLeft returns the time until a lease may end, or 0 if that is too short for a further request. lease may be nil.
-func (ch *leaseCheck) timeLeft(lease *operation) int64 {
-	if lease == nil || ch.earliestEnd(lease) < ch.now().Add(ch.plan.TTL/lastPartOfTTL) {
+func (ch *leaseCheck) timeLeft(lease *history.Operation) int64 {
+	if lease == nil || ch.EarliestEnd(lease) < ch.Now().Add(ch.Plan.TTL/lastPartOfTTL) {
 		return 0
 	}
-	return int64(ch.earliestEnd(lease) - ch.now())
+	return int64(ch.EarliestEnd(lease) - ch.Now())
 }
 
-// redraw returns a drawn operation, or the one about heldKey that is due before it.
+// redraw returns a drawn operation, or the one about HeldKey that is due before it.
 func (ch *leaseCheck) redraw(c *client, words *sim.Words, drawn sim.Value, _ bool) sim.Value {
-	acquire := ch.plan.firstWrite()
-	if ch.plan.TTL == 0 || c.habits.weights[acquire] == 0 {
+	acquire := ch.Plan.FirstWrite()
+	if ch.Plan.TTL == 0 || c.habits.weights[acquire] == 0 {
 		return drawn
 	}
 	knob := sim.KnobWords(ch.config.Seed, "leases")
@@ -55,39 +56,39 @@ func (ch *leaseCheck) redraw(c *client, words *sim.Words, drawn sim.Value, _ boo
 	if percentile >= holdingSeeds {
 		return drawn
 	}
-	lease, usual := ch.lastLease(), choiceOf(drawn.N)
-	holds := ch.timeLeft(lease) > 0 && lease.client == c.id
-	if holds && usual.key == heldKey && ch.plan.verbs[usual.verb].does != unjudged {
-		usual.verb = acquire
-		drawn.N = usual.number()
+	lease, usual := ch.lastLease(), workplan.ChoiceOf(drawn.N)
+	holds := ch.timeLeft(lease) > 0 && lease.ClientID == c.id
+	if holds && usual.Key == judge.HeldKey && ch.Plan.Verbs[usual.Verb].Does != workplan.Unjudged {
+		usual.Verb = acquire
+		drawn.N = usual.Number()
 	}
 	verb, pause := ch.drawForLease(c, words, lease)
-	if max(drawn.For, drawn.At-int64(ch.now())) < pause {
+	if max(drawn.For, drawn.At-int64(ch.Now())) < pause {
 		return drawn
 	}
 	c.habits.most++
-	due := choice{verb: verb, key: heldKey, server: c.avoidDown(words, oneOf(words, c.servers...))}
-	return sim.Value{N: due.number(), For: pause}
+	due := workplan.Choice{Verb: verb, Key: judge.HeldKey, Server: c.avoidDown(words, workplan.OneOf(words, c.servers...))}
+	return sim.Value{N: due.Number(), For: pause}
 }
 
-func (ch *leaseCheck) drawForLease(c *client, words *sim.Words, lease *operation) (verb int, pause int64) {
-	left, renew := ch.timeLeft(lease), position(ch.plan.verbs, Renew)
-	mayRenew := ch.plan.has(Renew) && c.habits.weights[renew] > 0
+func (ch *leaseCheck) drawForLease(c *client, words *sim.Words, lease *history.Operation) (verb int, pause int64) {
+	left, renew := ch.timeLeft(lease), workplan.IndexOf(ch.Plan.Verbs, workplan.Renew)
+	mayRenew := ch.Plan.Has(workplan.Renew) && c.habits.weights[renew] > 0
 	switch {
 	case left == 0:
-	case lease.client != c.id:
-		return ch.plan.firstWrite(), left - words.Between(left/16, left/3)
+	case lease.ClientID != c.id:
+		return ch.Plan.FirstWrite(), left - words.Between(left/16, left/3)
 	case mayRenew && ch.isRenewed(lease):
-		return renew, max(0, left-words.Between(int64(ch.plan.TTL/8), int64(ch.plan.TTL/2)))
+		return renew, max(0, left-words.Between(int64(ch.Plan.TTL/8), int64(ch.Plan.TTL/2)))
 	}
 	// All clients ask at once, so that none sleeps through the next lease.
 	beat := int64(max(ch.config.Window/leasesOfWindow, time.Millisecond))
-	return ch.plan.firstWrite(), left + beat - (int64(ch.now())+left)%beat
+	return ch.Plan.FirstWrite(), left + beat - (int64(ch.Now())+left)%beat
 }
 
 // isRenewed chooses half of the leases, and the same ones at each draw.
-func (ch *leaseCheck) isRenewed(lease *operation) bool {
-	words := sim.KnobWords(ch.config.Seed, "renewal of "+lease.name())
+func (ch *leaseCheck) isRenewed(lease *history.Operation) bool {
+	words := sim.KnobWords(ch.config.Seed, "renewal of "+lease.Label())
 	return words.Below(2) == 0
 }
 
@@ -104,56 +105,56 @@ type expiry struct {
 // planFinal reports whether the expiry still keeps the client busy.
 func (ch *leaseCheck) planFinal(c *client, part finalPart) bool {
 	e := &ch.expiry
-	ttl, recovery := ch.plan.TTL, ch.config.Recovery
+	ttl, recovery := ch.Plan.TTL, ch.config.Recovery
 	fits := ttl > 0 && ttl <= recovery/5 && !ch.config.Control
-	isDue := part == afterReads || part == beforeReads && ch.plan.alwaysExpires
+	isDue := part == afterReads || part == beforeReads && ch.Plan.AlwaysExpires
 	if !fits || !isDue || e.isOver {
 		return false
 	}
-	e.ready = distinct(append(e.ready, c))
+	e.ready = history.Distinct(append(e.ready, c))
 	if e.since == 0 && len(e.ready) == len(ch.clients) {
-		e.since, e.first = ch.now().Add(retryPause), len(ch.history)
+		e.since, e.first = ch.Now().Add(messages.RetryPause), len(ch.History)
 	}
 	deadline := ch.finalAt.Add(recovery * 2 / 3)
 	key, isComplete := ch.keyForExpiry()
 	switch {
-	case isComplete, ch.now() >= deadline:
+	case isComplete, ch.Now() >= deadline:
 		e.isComplete = isComplete
 		ch.endExpiry()
 		return false
-	case e.since == 0, c.kind.only != nil:
-		c.planned, c.beginAt = false, ch.now().Add(retryPause)
+	case e.since == 0, c.kind.Only != nil:
+		c.planned, c.beginAt = false, ch.Now().Add(messages.RetryPause)
 		return true
 	}
 	pause := time.Duration(ch.timeLeft(ch.lastLease()) * 4 / 5)
 	if pause == 0 {
-		pause = max(ttl, time.Duration(ch.now()-e.since)) / 8
+		pause = max(ttl, time.Duration(ch.Now()-e.since)) / 8
 	}
-	if key != heldKey {
+	if key != judge.HeldKey {
 		pause = 0
 	}
-	c.next = c.inTurn(ch.plan.firstWrite(), key, 0)
-	c.next.isExtra = true
-	c.beginAt = min(deadline, max(c.beginAt, e.since, ch.now().Add(pause)))
+	c.next = c.inTurn(ch.Plan.FirstWrite(), key, 0)
+	c.next.IsExtra = true
+	c.beginAt = min(deadline, max(c.beginAt, e.since, ch.Now().Add(pause)))
 	return true
 }
 
-// keyForExpiry returns the lock to ask for. The clients contend for heldKey, and ask for the others only now and then.
+// keyForExpiry returns the lock to ask for. The clients contend for HeldKey, and ask for the others only now and then.
 func (ch *leaseCheck) keyForExpiry() (key int, isComplete bool) {
 	const leasesOfLock = 2
 	e := &ch.expiry
 	if e.since == 0 {
-		return heldKey, false
+		return judge.HeldKey, false
 	}
 	got, dueAt := make([]int, ch.config.Keys), make([]sim.Time, ch.config.Keys)
-	for _, o := range ch.history[e.first:] {
-		dueAt[o.key] = o.began.Add(max(ch.plan.TTL, time.Duration(o.began-e.since)) / 8)
-		if o.gotLease() {
-			got[o.key]++
+	for _, o := range ch.History[e.first:] {
+		dueAt[o.KeyNumber] = o.Began.Add(max(ch.Plan.TTL, time.Duration(o.Began-e.since)) / 8)
+		if o.GotLease() {
+			got[o.KeyNumber]++
 		}
 	}
 	for other := range got {
-		if got[other] < leasesOfLock && dueAt[other] <= min(ch.now(), dueAt[key]) {
+		if got[other] < leasesOfLock && dueAt[other] <= min(ch.Now(), dueAt[key]) {
 			key = other
 		}
 	}
@@ -162,44 +163,8 @@ func (ch *leaseCheck) keyForExpiry() (key int, isComplete bool) {
 
 func (ch *leaseCheck) endExpiry() {
 	ch.expiry.isOver = true
-	if ch.plan.alwaysExpires {
-		ch.settledAt = ch.now()
+	if ch.Plan.AlwaysExpires {
+		ch.settledAt = ch.Now()
 	}
-	for _, ops := range ch.locks() {
-		ch.judgeExpiry(ops)
-	}
-}
-
-// judgeExpiry adds a violation if the servers have refused a lock for too long. They may begin a lease again at an election,
-// and look for expired ones only now and then. So they get a quarter of the recovery beyond the ttl, from their first refusal on.
-func (ch *leaseCheck) judgeExpiry(ops []*operation) {
-	e := &ch.expiry
-	var lease, first, last *operation // these two are refusals
-	var leaseAt sim.Time
-	for _, o := range ops {
-		switch {
-		case o.gotLease():
-			lease, leaseAt, first = o, o.began, nil
-		case e.since == 0, o.began < e.since, o.ended == 0:
-		case !o.refused():
-			first = nil
-		case first == nil, ch.restartBetween(first, o) != noRestart:
-			first, last = o, o
-		default:
-			last = o
-		}
-	}
-	if first == nil {
-		return
-	}
-	waited := time.Duration(last.began - first.ended)
-	if waited < ch.plan.TTL+ch.config.Recovery/4+ch.clocks.Lag(leaseAt, last.ended) {
-		return
-	}
-	text := fmt.Sprintf("after the faults, the servers refused %s for %v, although ttl is %v and no client renewed it",
-		last.Key, waited.Round(time.Millisecond), ch.plan.TTL)
-	named := contradiction(LeaseNeverEnds, text, distinct([]*operation{last, first, lease}))
-	v := ch.violation(checker.Liveness, LeaseNeverEnds, 0, named.Detail)
-	v.Against = named.Against
-	ch.config.Run.Findings.Add(v)
+	ch.judged.JudgeExpiry(ch.expiry.since)
 }

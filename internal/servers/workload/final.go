@@ -5,6 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -12,9 +15,9 @@ import (
 func (c *client) planFinal() {
 	switch w := c.workload; {
 	case c.settles():
-		c.next = c.inTurn(c.kind.final[c.settled], int(c.id)%w.config.Keys, 0)
+		c.next = c.inTurn(c.kind.Final[c.settled], int(c.id)%w.config.Keys, 0)
 	case w.settling() != nil:
-		c.planned, c.beginAt = false, w.now().Add(retryPause)
+		c.planned, c.beginAt = false, w.Now().Add(messages.RetryPause)
 	case !slices.ContainsFunc([]finalPart{beforeReads, finalReads, afterReads}, c.planPart):
 		c.finished, c.beginAt = true, sim.Never
 	}
@@ -32,30 +35,30 @@ func (c *client) planPart(part finalPart) bool {
 
 // keyToRepeat returns the key for an operation that has got only errors. One that needs another request if its key has no
 // value gets the key that the client has just written.
-func (c *client) keyToRepeat(o *operation) int {
+func (c *client) keyToRepeat(o *history.Operation) int {
 	if c.lastAdvice != "" {
 		return int(c.id) % c.workload.config.Keys
 	}
-	return o.key
+	return o.KeyNumber
 }
 
 // inTurn returns an operation that goes to the next server after each failure.
-func (c *client) inTurn(verb, key, shift int) choice {
-	return choice{verb: verb, key: key, server: c.servers[(int(c.id)-1+shift+c.failures)%len(c.servers)]}
+func (c *client) inTurn(verb, key, shift int) workplan.Choice {
+	return workplan.Choice{Verb: verb, Key: key, Server: c.servers[(int(c.id)-1+shift+c.failures)%len(c.servers)]}
 }
 
 // finalOperations returns how many the client does for the table [workload].
 func (c *client) finalOperations() int {
 	w := c.workload
 	reads := w.config.Keys * len(c.servers)
-	if len(w.plan.final) == 1 {
+	if len(w.Plan.Final) == 1 {
 		return reads
 	}
-	return reads + len(w.plan.final)
+	return reads + len(w.Plan.Final)
 }
 
 // settles reports whether the client owes final operations of its own table.
-func (c *client) settles() bool { return c.settled < len(c.kind.final) }
+func (c *client) settles() bool { return c.settled < len(c.kind.Final) }
 
 // settling returns the first such client, for which the others wait, or nil.
 func (w *Workload) settling() *client {
@@ -68,12 +71,12 @@ func (w *Workload) settling() *client {
 }
 
 // pay takes the answer to a final operation.
-func (c *client) pay(o *operation) {
+func (c *client) pay(o *history.Operation) {
 	w := c.workload
 	if !c.settles() {
-		c.paid, c.served = c.paid+1, c.served+time.Duration(w.now()-o.began)
+		c.paid, c.served = c.paid+1, c.served+time.Duration(w.Now()-o.Began)
 	} else if c.settled++; w.settling() == nil {
-		w.settledAt = w.now()
+		w.settledAt = w.Now()
 	}
 }
 
@@ -84,21 +87,21 @@ func (c *client) debt() (rule, text string) {
 		return "no-progress", "no client has had an answer"
 	}
 	rule = "no-progress"
-	if c.paid > 0 && c.next.verb == w.plan.final[0] {
+	if c.paid > 0 && c.next.Verb == w.Plan.Final[0] {
 		rule = "no-final-reads"
 	}
-	what := withKey(w.plan.verbs[c.next.verb].name, fmt.Sprint("k", c.next.key))
-	return rule, fmt.Sprintf("c%d has no answer to %s (for which it was told to ask n%d)", c.id, what, c.next.server)
+	what := history.WithKey(w.Plan.Verbs[c.next.Verb].Name, fmt.Sprint("k", c.next.Key))
+	return rule, fmt.Sprintf("c%d has no answer to %s (for which it was told to ask n%d)", c.id, what, c.next.Server)
 }
 
 // lacksTime reports whether the client gets its final answers, and has spent most of its time on them.
 // It then has more to ask than fits into the last phase, which says nothing about the servers.
 func (c *client) lacksTime() bool {
 	w := c.workload
-	return c.failures == 0 && !c.isLate() && 2*c.served > time.Duration(w.now()-max(w.finalAt, w.settledAt))
+	return c.failures == 0 && !c.isLate() && 2*c.served > time.Duration(w.Now()-max(w.finalAt, w.settledAt))
 }
 
 // isLate reports whether the client's operation has outlasted its context.
 func (c *client) isLate() bool {
-	return c.current != nil && c.workload.now() > c.current.began.Add(c.workload.config.Timeout)
+	return c.current != nil && c.workload.Now() > c.current.Began.Add(c.workload.config.Timeout)
 }

@@ -8,13 +8,15 @@ import (
 
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 )
 
 // inOperation returns the device of a client that has begun its first operation, at n1.
 func inOperation(t *testing.T) (*bench, linux.Description) {
-	b := newBench(t, Settings{Model: "register"})
+	b := newBench(t, workplan.Settings{Model: "register"})
 	d := b.Open(stage.ClientBase+1, clientPath)
-	b.send(d, message{Is: "run", Operations: []string{"read", "write", "cas"}})
+	b.send(d, messages.Message{Is: "run", Operations: []string{"read", "write", "cas"}})
 	return b, d
 }
 
@@ -55,9 +57,9 @@ func TestClientNamesTheResponder(t *testing.T) {
 		want   string
 	}{{"n2", 1, "n2"}, {"10.0.0.2:7000", 1, "n2"}, {"n2", 7, "n1"}} {
 		b, d := inOperation(t)
-		b.send(d, message{Is: "responded", Name: c.named, Calls: []int64{c.number}})
+		b.send(d, messages.Message{Is: "responded", Name: c.named, Calls: []int64{c.number}})
 		b.send(d, ok(nil))
-		if got := b.history[0].endedAt; got != c.want || b.Mistake() != nil {
+		if got := b.History[0].EndedAt; got != c.want || b.Mistake() != nil {
 			t.Errorf("%+v: got %s, %v", c, got, b.Mistake())
 		}
 	}
@@ -71,7 +73,7 @@ func TestPublishedMessagesAreRight(t *testing.T) {
 		}
 		for _, rest := range strings.Split(string(text), "\n> ")[1:] {
 			line, _, _ := strings.Cut(rest, "\n")
-			m, err := parseMessage([]byte(line))
+			m, err := messages.Parse([]byte(line))
 			if err == nil {
 				d := device{owesOutcome: m.Is != "next"}
 				err = d.checkFormat(&m)

@@ -16,11 +16,10 @@ import (
 
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
-
-// Inspector is the process of the inspector. Its id is above those of all clients, so it stays if a case loses some.
-const Inspector = stage.ClientBase + 31
 
 // Inspection says how a run inspects its servers.
 type Inspection struct {
@@ -31,7 +30,7 @@ type Inspection struct {
 	// Covers reports whether the inspector asks a server at all.
 	Covers func(server sim.ProcID) bool
 	// Read returns the state in the text of an answer. If it is nil, each answer is a State or a list of them.
-	Read func(text string) (State, error)
+	Read func(text string) (messages.State, error)
 
 	// With AwaitsReplicas, the final operations wait until the replicas have caught up. That needs the functions below.
 	AwaitsReplicas bool
@@ -75,16 +74,16 @@ func (ch *replicaCheck) InspectsLast() bool {
 }
 
 // inspect takes a message of simclient.Run from the inspector, and returns what that does next.
-func (ch *replicaCheck) inspect(m *message) reply {
+func (ch *replicaCheck) inspect(m *messages.Message) messages.Reply {
 	how := ch.config.Inspection
 	if m.Is == "run" && !slices.Contains(m.Operations, how.Operation) {
-		ch.misuse(Inspector, "has no function for the operation %s: add one, or correct the key inspect of %s", how.Operation, ch.config.File)
+		ch.misuse(workplan.Inspector, "has no function for the operation %s: add one, or correct the key inspect of %s", how.Operation, ch.config.File)
 	}
 	if ch.server != 0 {
 		ch.takeInspection(m)
 		ch.server = 0
-	} else if ch.serves && ch.now() >= ch.due {
-		ch.queue, ch.due = ch.config.Servers, ch.now().Add(how.Every)
+	} else if ch.serves && ch.Now() >= ch.due {
+		ch.queue, ch.due = ch.config.Servers, ch.Now().Add(how.Every)
 		if ch.final && !ch.wait.isUnderWay() {
 			ch.due = sim.Never
 		}
@@ -95,19 +94,19 @@ func (ch *replicaCheck) inspect(m *message) reply {
 		if life := how.Life(server); life > 0 {
 			ch.server, ch.life = server, life
 			ch.asked++
-			name := stage.NameOf(Inspector)
-			next := op{Client: name, Number: ch.asked, Name: how.Operation, Server: stage.NameOf(server), Key: "k0", Value: fmt.Sprint(name, "-", ch.asked), Final: ch.final}
-			return reply{Op: &next, Timeout: min(ch.config.Timeout, how.Every/2)}
+			name := stage.NameOf(workplan.Inspector)
+			next := messages.Op{Client: name, Number: ch.asked, Name: how.Operation, Server: stage.NameOf(server), Key: "k0", Value: fmt.Sprint(name, "-", ch.asked), Final: ch.final}
+			return messages.Reply{Op: &next, Timeout: min(ch.config.Timeout, how.Every/2)}
 		}
 	}
 	if m.Is != "next" {
 		ch.judgeStates()
 	}
-	return reply{Wait: how.Every / looksPerRound}
+	return messages.Reply{Wait: how.Every / looksPerRound}
 }
 
 // takeInspection takes the end of an inspection. An error is no violation, because the server may be starting.
-func (ch *replicaCheck) takeInspection(m *message) {
+func (ch *replicaCheck) takeInspection(m *messages.Message) {
 	all, err := ch.statesIn(m)
 	ch.wait.take(ch.server, all, err)
 	if err != nil {
@@ -118,15 +117,15 @@ func (ch *replicaCheck) takeInspection(m *message) {
 	ch.counts.inspections++
 	ch.involve(ch.config.Inspection.Operation, stage.NameOf(ch.server), m.Positions)
 	for _, s := range all {
-		ch.states.add(sighting{State: s, server: ch.server, life: ch.life, at: ch.now()})
+		ch.states.add(sighting{State: s, server: ch.server, life: ch.life, at: ch.Now()})
 		if ch.listens() {
 			digest := fmt.Sprintf("%.200s", s.Digest)
-			ch.note(ch.server, kind.Inspected, fmt.Sprintf("has %q at %s", digest, s.place()), "part", s.Part, "position", s.Position, "digest", digest, "mark", -1)
+			ch.note(ch.server, kind.Inspected, fmt.Sprintf("has %q at %s", digest, s.Place()), "part", s.Part, "position", s.Position, "digest", digest, "mark", -1)
 		}
 	}
 }
 
-func (ch *replicaCheck) statesIn(m *message) ([]State, error) {
+func (ch *replicaCheck) statesIn(m *messages.Message) ([]messages.State, error) {
 	how := ch.config.Inspection
 	switch {
 	case m.Is != "ok":
@@ -137,17 +136,17 @@ func (ch *replicaCheck) statesIn(m *message) ([]State, error) {
 		var text string
 		_ = json.Unmarshal(m.Answer, &text) // without a text, Read says what is missing
 		s, err := how.Read(text)
-		return []State{s}, err
+		return []messages.State{s}, err
 	}
 	all, err := parseStates(m.Answer)
 	if err != nil {
-		ch.misuse(Inspector, "answers %s with %.60s, but the key inspect needs a simclient.State, or a list of them", how.Operation, m.Answer)
+		ch.misuse(workplan.Inspector, "answers %s with %.60s, but the key inspect needs a simclient.State, or a list of them", how.Operation, m.Answer)
 	}
 	return all, err
 }
 
 // parseStates reads a State, or a list of them.
-func parseStates(answer []byte) (all []State, err error) {
+func parseStates(answer []byte) (all []messages.State, err error) {
 	if bytes.HasPrefix(answer, []byte("{")) {
 		answer = fmt.Appendf(nil, "[%s]", answer)
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -32,8 +34,8 @@ type Order struct {
 }
 
 // order takes an action of an operator.
-func (w *Workload) order(who sim.ProcID, m *message) {
-	names, action := hostNames(w.config.Servers), Action(m.Is)
+func (w *Workload) order(who sim.ProcID, m *messages.Message) {
+	names, action := workplan.HostNames(w.config.Servers), Action(m.Is)
 	function, at := strings.ToUpper(m.Is[:1])+m.Is[1:], slices.Index(names, m.Name)
 	switch c := w.clientOf(who); {
 	case c == nil || c.current == nil:

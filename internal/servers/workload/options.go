@@ -5,48 +5,41 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
 // takeOptions takes what a client says about an operation at its end: see simclient/options.go.
-func (w *Workload) takeOptions(o *operation, m *message) {
-	w.involve(o.Name, o.endedAt, m.Positions)
-	options := distinct(m.Options)
+func (w *Workload) takeOptions(o *history.Operation, m *messages.Message) {
+	w.involve(o.Name, o.EndedAt, m.Positions)
+	options := history.Distinct(m.Options)
 	if listener := w.config.Run.Fates.OptionListener(); listener != nil {
 		for _, option := range options {
 			word, _, _ := strings.Cut(option, "=")
-			listener.Chose(o.line, word)
+			listener.Chose(o.Line, word)
 		}
 	}
 	if len(options) > 0 {
-		o.details = fmt.Sprintf(" (%s)", joined(options, ", "))
+		o.Details = fmt.Sprintf(" (%s)", history.Joined(options, ", "))
 	}
-	if o.is(Txn) {
-		o.details += " " + o.stepsText()
+	if o.Is(workplan.Txn) {
+		o.Details += " " + o.StepsText()
 	}
-	if len(m.Requests) > 0 && !slices.Equal(m.Requests, []string{o.what()}) {
-		o.details += ": " + joined(m.Requests, "; ")
+	if len(m.Requests) > 0 && !slices.Equal(m.Requests, []string{o.What()}) {
+		o.Details += ": " + history.Joined(m.Requests, "; ")
 	}
 	if events := w.config.Run.Events; events != nil {
-		events.Extend(o.invoked, "what", o.details)
+		events.Extend(o.Invoked, "what", o.Details)
 	}
-}
-
-// joined returns a list as a text that is short enough for a sentence.
-func joined(list []string, between string) string {
-	const most = 240
-	text := sim.Printable(strings.Join(list, between))
-	if short := fmt.Sprintf("%.*s", most, text); short != text {
-		return short + "..."
-	}
-	return text
 }
 
 // Words implements scenarios.Wording for the lines of operations whose client has named options or requests.
 func (w *Workload) Words(d sim.Disturbance) string {
-	at := slices.IndexFunc(w.history, func(o *operation) bool { return o.line == d.Key && o.details != "" })
+	at := slices.IndexFunc(w.History, func(o *history.Operation) bool { return o.Line == d.Key && o.Details != "" })
 	if at < 0 {
 		return ""
 	}
-	return w.plan.sentence(d) + w.history[at].details
+	return w.Plan.Sentence(d) + w.History[at].Details
 }

@@ -7,12 +7,14 @@ import (
 
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	runs "raftsim/scenarios/record"
 	"raftsim/sim"
 )
 
 func TestLinesWithSomeOptions(t *testing.T) {
-	v := newBench(t, Settings{Model: "kv"}).run.Vocabulary
+	v := newBench(t, workplan.Settings{Model: "kv"}).run.Vocabulary
 	for value, want := range map[string]string{
 		"after 1s":                           "c1 waits 1s and asks for put k0 at n2",
 		"after 1s with 7":                    "c1 waits 1s and asks for put k0 at n2 (options 7)",
@@ -23,7 +25,7 @@ func TestLinesWithSomeOptions(t *testing.T) {
 		if err != nil || v.Line(d) != line || sentences.Of(v, d) != want {
 			t.Fatalf("%s: %v; printed as %q, in words %q", line, err, v.Line(d), sentences.Of(v, d))
 		}
-		if d.Value = withOnly(d.Value, nil); strings.Contains(v.Line(d), "with") || d.Value.For+d.Value.At != 1e9 {
+		if d.Value = workplan.WithOnly(d.Value, nil); strings.Contains(v.Line(d), "with") || d.Value.For+d.Value.At != 1e9 {
 			t.Errorf("%s without options is %s", line, v.Line(d))
 		}
 	}
@@ -40,7 +42,7 @@ func (*chosen) Asked(sim.Key, sim.Time, uint64) {}
 func (c *chosen) Chose(_ sim.Key, word string)  { *c = append(*c, word) }
 
 func TestOptionsInWords(t *testing.T) {
-	b := newBench(t, Settings{Model: "kv"}, "op c1 t0 = put k0 at n1 after 1s with 7 only ttl,large", "op c2 t0 = delete k1 at n1 after 1s with 8", "op c2 t1 = get k2 at n1 after 1s with 9")
+	b := newBench(t, workplan.Settings{Model: "kv"}, "op c1 t0 = put k0 at n1 after 1s with 7 only ttl,large", "op c2 t0 = delete k1 at n1 after 1s with 8", "op c2 t1 = get k2 at n1 after 1s with 9")
 	var words chosen
 	events, s := new(runs.Writer), newStore()
 	b.setup.Subjects = &words
@@ -48,12 +50,12 @@ func TestOptionsInWords(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.run.Events = events
-	wantPass(t, b, b.play(func(o op) message {
+	wantPass(t, b, b.play(func(o messages.Op) messages.Message {
 		m := s.serve(o)
 		if o.Draw == 7 && o.Only == "ttl, large" {
 			m.Options, m.Requests = []string{"ttl=5s", "large", "ttl=5s"}, []string{"grant", "put"}
 		} else if o.Draw == 8 {
-			m = message{Is: "unknown", Options: []string{strings.Repeat("x", 300)}}
+			m = messages.Message{Is: "unknown", Options: []string{strings.Repeat("x", 300)}}
 		}
 		return m
 	}))
@@ -74,16 +76,16 @@ func TestOptionsInWords(t *testing.T) {
 }
 
 func TestRedirectsAreRecorded(t *testing.T) {
-	b := newBench(t, Settings{Model: "kv"}, "op c1 t0 = put k0 at n1 after 1s with 7", "op c2 t0 = put k1 at n1 after 2s with 8")
+	b := newBench(t, workplan.Settings{Model: "kv"}, "op c1 t0 = put k0 at n1 after 1s with 7", "op c2 t0 = put k1 at n1 after 2s with 8")
 	events, s := new(runs.Writer), newStore()
 	b.run.Events = events
-	wantPass(t, b, b.play(func(o op) message {
+	wantPass(t, b, b.play(func(o messages.Op) messages.Message {
 		if o.Draw == 8 {
-			return message{Is: "failed", Redirects: []redirect{{Server: "n1", Answer: "307", Location: "http://n2/k1"}}}
+			return messages.Message{Is: "failed", Redirects: []messages.Redirect{{Server: "n1", Answer: "307", Location: "http://n2/k1"}}}
 		}
 		m := s.serve(o)
 		if o.Draw == 7 {
-			m.Redirects = []redirect{{Server: "n1", Answer: "MOVED 1 n2"}}
+			m.Redirects = []messages.Redirect{{Server: "n1", Answer: "MOVED 1 n2"}}
 		}
 		return m
 	}))
@@ -95,20 +97,5 @@ func TestRedirectsAreRecorded(t *testing.T) {
 	}
 	if want := []string{"n1 MOVED 1 n2", "n1 307 (to http://n2/k1)"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-func TestLongAnswerEndsAfterAField(t *testing.T) {
-	field := `"Key":"` + strings.Repeat("k", 120) + `"`
-	o := operation{answer: []byte("{" + field + "," + field + "}"), verb: new(verb)}
-	if got := o.answerText(); got != "{"+field+", ..." {
-		t.Errorf("the answer is %s", got)
-	}
-}
-
-func TestLongRequestLeavesRoomForItsOutcome(t *testing.T) {
-	answer := `{"Calls":[{"Txn":{"If":[` + strings.Repeat(`{"Key":"}"},`, 30) + `1]},"Response":{"Revision":7}}]}`
-	if got := briefAnswer([]byte(answer)); !strings.HasSuffix(got, ` ...},"Response":{"Revision":7}}]}`) {
-		t.Errorf("the answer is %s", got)
 	}
 }

@@ -6,6 +6,9 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/judge"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -41,9 +44,9 @@ func (w *Workload) inOrder(seen, judged []checker.Violation) (ordered []checker.
 // Named returns a violation of the run with the name that Conclude would give it now.
 func (run *runState) Named(v checker.Violation) checker.Violation {
 	// A standstill that needs no fault is not the one that a fault causes.
-	isStandstill := v.Property == checker.Liveness && v.Rule != LeaseNeverEnds
+	isStandstill := v.Property == checker.Liveness && v.Rule != workplan.LeaseNeverEnds
 	if isStandstill && run.config.Faults != nil && len(run.config.Faults()) == 0 {
-		return marked(v, checker.CalmMark)
+		v.Mark, v.Parts.Headline = checker.CalmMark, checker.CalmMark
 	}
 	return v
 }
@@ -57,14 +60,14 @@ func (w *Workload) When(v checker.Violation) (at sim.Time, isInFaults bool) {
 // LastServed returns the latest time from which on each kind of final operation has still begun and got a response, or 0.
 func (w *Workload) LastServed() sim.Time {
 	latest := map[string]sim.Time{}
-	for _, o := range w.history {
-		if o.outcome == answered {
-			latest[o.Name] = o.began
+	for _, o := range w.History {
+		if o.Outcome == history.Answered {
+			latest[o.Name] = o.Began
 		}
 	}
-	served := w.now()
-	for _, verb := range w.plan.final {
-		served = min(served, latest[w.plan.verbs[verb].name])
+	served := w.Now()
+	for _, verb := range w.Plan.Final {
+		served = min(served, latest[w.Plan.Verbs[verb].Name])
 	}
 	return served
 }
@@ -72,8 +75,8 @@ func (w *Workload) LastServed() sim.Time {
 // HasServed reports whether a server has responded to an operation that began at some time, or later.
 func (w *Workload) HasServed(server sim.ProcID, since sim.Time) bool {
 	name := stage.NameOf(server)
-	for _, o := range w.history {
-		if o.outcome == answered && o.began >= since && o.endedAt == name {
+	for _, o := range w.History {
+		if o.Outcome == history.Answered && o.Began >= since && o.EndedAt == name {
 			return true
 		}
 	}
@@ -82,9 +85,9 @@ func (w *Workload) HasServed(server sim.ProcID, since sim.Time) bool {
 
 // ResponseTimes returns those of the history, sorted.
 func (w *Workload) ResponseTimes() (times []int64) {
-	for _, o := range w.history {
-		if o.outcome == answered {
-			times = append(times, int64(o.ended))
+	for _, o := range w.History {
+		if o.Outcome == history.Answered {
+			times = append(times, int64(o.Ended))
 		}
 	}
 	slices.Sort(times)
@@ -97,24 +100,20 @@ func (w *Workload) LinesOf(v checker.Violation) (lines []sim.Disturbance) {
 	isNamed := func(client, number uint64) bool {
 		return slices.Contains(v.Against.Operations[:], struct{ Client, Seq uint64 }{Client: client, Seq: number})
 	}
-	add := func(c choice, began sim.Time) {
-		lines = append(lines, sim.Disturbance{Value: sim.Value{N: c.number(), At: int64(began)}})
+	add := func(c workplan.Choice, began sim.Time) {
+		lines = append(lines, sim.Disturbance{Value: sim.Value{N: c.Number(), At: int64(began)}})
 	}
-	for _, o := range w.history {
-		if verb := position(w.plan.verbs, o.Name); verb >= 0 && isNamed(o.client, o.Number) {
-			add(choice{verb: verb, key: o.key, server: o.asked}, o.began)
+	for _, o := range w.History {
+		if verb := workplan.IndexOf(w.Plan.Verbs, o.Name); verb >= 0 && isNamed(o.ClientID, o.Number) {
+			add(workplan.Choice{Verb: verb, Key: o.KeyNumber, Server: o.Asked}, o.Began)
 		}
 	}
-	for _, key := range w.Bulk.keys.all {
-		for _, o := range distinct(append(slices.Clip(key.writes), key.first)) {
-			if isNamed(uint64(o.client-stage.ClientBase), uint64(o.number)) {
-				add(choice{verb: int(o.verb), server: o.server}, o.began)
-			}
-		}
+	for _, o := range w.Bulk.WritesAmong(isNamed) {
+		add(workplan.Choice{Verb: workplan.IndexOf(w.Plan.Verbs, o.Name), Server: o.Asked}, o.Began)
 	}
 	slices.SortStableFunc(lines, func(a, b sim.Disturbance) int { return cmp.Compare(a.Value.At, b.Value.At) })
 	for i := range lines {
-		lines[i].Key = sim.MakeKey(PurposeOperation, sim.Subject{A: stage.ClientBase + 1, Epoch: uint64(i)})
+		lines[i].Key = sim.MakeKey(workplan.PurposeOperation, sim.Subject{A: stage.ClientBase + 1, Epoch: uint64(i)})
 	}
 	return lines
 }
@@ -123,13 +122,16 @@ func (w *Workload) LinesOf(v checker.Violation) (lines []sim.Disturbance) {
 // a client may not know which answer is wrong, so its contradiction exists once all its operations have ended.
 func (run *runState) happened(v checker.Violation) (at sim.Time) {
 	named := v.Against.Operations[:]
-	if v.Rule != ownJudge {
+	if v.Rule != judge.OwnJudge {
 		named = named[:1]
 	}
-	for _, o := range run.history {
-		if slices.Contains(named, struct{ Client, Seq uint64 }{Client: o.client, Seq: o.Number}) {
-			at = max(at, o.began, o.ended)
+	for _, o := range run.History {
+		if slices.Contains(named, struct{ Client, Seq uint64 }{Client: o.ClientID, Seq: o.Number}) {
+			at = max(at, o.Began, o.Ended)
 		}
 	}
-	return cmp.Or(at, run.now())
+	return cmp.Or(at, run.Now())
 }
+
+// WritesOf returns the acknowledged writes that a violation names.
+func (w *Workload) WritesOf(v checker.Violation) []judge.Span { return w.judges.WritesOf(v) }

@@ -2,7 +2,6 @@ package workload
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"regexp"
 	"slices"
@@ -12,6 +11,10 @@ import (
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/judge"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -58,19 +61,19 @@ func (ch *ownCheck) takeStart(c *client, hasJudge bool) {
 }
 
 // beginJudging returns the history that the judge waits for, if any.
-func (ch *ownCheck) beginJudging() (history []record, isDue bool) {
+func (ch *ownCheck) beginJudging() (ops []messages.Record, isDue bool) {
 	if ch.judging != judgeWaits {
 		return nil, false
 	}
-	history, isDue = ch.nextHistory()
+	ops, isDue = ch.nextHistory()
 	ch.judging = judged
 	if isDue {
 		ch.judging = judgeRuns
 	}
-	return history, isDue
+	return ops, isDue
 }
 
-func (ch *ownCheck) judge(j *verdict) {
+func (ch *ownCheck) judge(j *verdicts) {
 	j.ofClient = ch.verdict
 	if len(ch.undecided) > 0 {
 		j.Inconclusive += uint64(len(ch.undecided))
@@ -86,8 +89,8 @@ func (ch *ownCheck) judge(j *verdict) {
 // time or memory. The run is then inconclusive.
 func (ch *ownCheck) JudgeExceeds(amount string) {
 	open := 0
-	for _, o := range ch.history {
-		if o.outcome == unknown {
+	for _, o := range ch.History {
+		if o.Outcome == history.Unknown {
 			open++
 		}
 	}
@@ -95,36 +98,25 @@ func (ch *ownCheck) JudgeExceeds(amount string) {
 		"return simclient.NoEffect(err) for a refused connection and for a failed read, or raise pause under [workload]", amount, len(ch.records()), open)
 }
 
-// record is simclient.Record.
-type record struct {
-	op
-	Call, Return int64
-	Unknown      bool
-	Answer       json.RawMessage
-	Error        string          `json:",omitempty"`
-	Attempt      json.RawMessage `json:",omitempty"`
-	Began, Ended sim.Time
-}
-
 // records returns the history for the judge of the client program.
-func (ch *ownCheck) records() []record {
-	var all []record
-	for _, o := range ch.history {
-		switch o.outcome {
-		case answered:
-			all = append(all, record{op: o.op, Call: o.call, Return: o.ret, Answer: o.answer, Began: o.began, Ended: o.ended})
-		case unknown:
-			all = append(all, record{op: o.op, Call: o.call, Return: ch.events + 1, Unknown: true, Error: o.reason, Attempt: o.tried, Began: o.began, Ended: cmp.Or(o.ended, ch.now())})
+func (ch *ownCheck) records() []messages.Record {
+	var all []messages.Record
+	for _, o := range ch.History {
+		switch o.Outcome {
+		case history.Answered:
+			all = append(all, messages.Record{Op: o.Op, Call: o.Call, Return: o.Return, Answer: o.Answer, Began: o.Began, Ended: o.Ended})
+		case history.Unknown:
+			all = append(all, messages.Record{Op: o.Op, Call: o.Call, Return: ch.Events + 1, Unknown: true, Error: o.Reason, Attempt: o.Tried, Began: o.Began, Ended: cmp.Or(o.Ended, ch.Now())})
 		}
 	}
 	for i, r := range all {
-		all[i].Began, all[i].Ended = ch.withJumps(r.Began), ch.withJumps(r.Ended)
+		all[i].Began, all[i].Ended = ch.WithJumps(r.Began), ch.WithJumps(r.Ended)
 	}
 	return all
 }
 
 // takeVerdict takes a part of the verdict of the client's own judge.
-func (ch *ownCheck) takeVerdict(m *message) {
+func (ch *ownCheck) takeVerdict(m *messages.Message) {
 	switch {
 	case ch.config.Trial != nil:
 		ch.trial.verdict += fmt.Sprint(m.Is, m.Name, m.Text, m.Calls)
@@ -151,20 +143,20 @@ func isPlain(name string) bool { return name == "" || plainName.MatchString(name
 // reject takes an error of that judge, and the calls of the operations that it names. The name of the promise
 // is the mark. It may be empty.
 func (ch *ownCheck) reject(name, text string, calls []int64) {
-	promise := slug(name)
-	var named []*operation
+	promise := workplan.Slug(name)
+	var named []*history.Operation
 	for _, call := range calls {
-		if at := slices.IndexFunc(ch.history, func(o *operation) bool { return o.call == call }); at >= 0 {
-			named = append(named, ch.history[at])
+		if at := slices.IndexFunc(ch.History, func(o *history.Operation) bool { return o.Call == call }); at >= 0 {
+			named = append(named, ch.History[at])
 		}
 	}
 	says := "the judge of the client program says"
 	if promise != "" {
 		says += " that " + promise + " is broken"
 	}
-	v := contradiction(ownJudge, fmt.Sprintf("%s: %.500s", says, text), named)
-	if v.Mark = cmp.Or(promise, v.Mark); len(named) == 0 || named[0].outcome != answered {
-		v.Step, v.At = ch.config.Run.Kernel.Steps(), int64(ch.now())
+	v := judge.Contradiction(judge.OwnJudge, fmt.Sprintf("%s: %.500s", says, text), named)
+	if v.Mark = cmp.Or(promise, v.Mark); len(named) == 0 || named[0].Outcome != history.Answered {
+		v.Step, v.At = ch.config.Run.Kernel.Steps(), int64(ch.Now())
 	}
 	if promise != "" {
 		v.Parts.Headline = fmt.Sprintf("%s is broken: %.500s", promise, text)
@@ -190,7 +182,7 @@ func (ch *ownCheck) reject(name, text string, calls []int64) {
 }
 
 // takeMessage takes what a judge has left out.
-func (ch *ownCheck) takeMessage(who sim.ProcID, m *message) bool {
+func (ch *ownCheck) takeMessage(who sim.ProcID, m *messages.Message) bool {
 	if m.Is != "exempt" {
 		return false
 	}

@@ -11,6 +11,9 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -25,8 +28,8 @@ type Progress struct {
 
 // outage is a series of failed attempts of one verb, without an answer between them.
 type outage struct {
-	first, last *operation   // nil if there is none
-	late        []sim.ProcID // where an attempt has failed that began Progress.Within after the first one
+	first, last *history.Operation // nil if there is none
+	late        []sim.ProcID       // where an attempt has failed that began Progress.Within after the first one
 }
 
 const (
@@ -45,36 +48,36 @@ type progressCheck struct {
 
 func newProgressCheck(base idleCheck, _ []check) check { return &progressCheck{idleCheck: base} }
 
-func (ch *progressCheck) end(c *client, o *operation, m *message) {
+func (ch *progressCheck) end(c *client, o *history.Operation, m *messages.Message) {
 	demand := ch.config.Progress
 	if demand == nil || ch.final || !ch.serves {
 		return
 	}
-	at := slices.IndexFunc(ch.plan.final, func(verb int) bool { return o.verb == &ch.plan.verbs[verb] })
+	at := slices.IndexFunc(ch.Plan.Final, func(verb int) bool { return o.Verb == &ch.Plan.Verbs[verb] })
 	if at < 0 || at >= progressVerbs {
 		return
 	}
 	out := &ch.outages[at]
 	servers, since := demand.Majority()
 	ch.sawMajority = ch.sawMajority || servers != nil
-	if o.outcome == answered {
-		ch.answeredAt[at] = o.ended
+	if o.Outcome == history.Answered {
+		ch.answeredAt[at] = o.Ended
 	}
-	if o.outcome == answered || servers == nil {
+	if o.Outcome == history.Answered || servers == nil {
 		*out = outage{}
 		return
 	}
 	plain := len(m.Options) == 0 && !m.OwnError
-	if !plain || o.began < since || !slices.Contains(servers, o.asked) {
+	if !plain || o.Began < since || !slices.Contains(servers, o.Asked) {
 		return
 	}
-	if out.first == nil || out.first.began < since || o.began > out.last.ended.Add(demand.Within/gapsOfOutage) {
+	if out.first == nil || out.first.Began < since || o.Began > out.last.Ended.Add(demand.Within/gapsOfOutage) {
 		*out = outage{first: o}
 	}
 	out.last = o
 	// The first attempt may have begun before the last answer, so the time counts from its end.
-	if o.began >= out.first.ended.Add(demand.Within) {
-		out.late = append(out.late, o.asked)
+	if o.Began >= out.first.Ended.Add(demand.Within) {
+		out.late = append(out.late, o.Asked)
 	}
 	if !slices.ContainsFunc(servers, func(id sim.ProcID) bool { return slices.Contains(c.servers, id) && !slices.Contains(out.late, id) }) {
 		ch.reportOutage(out, servers)
@@ -83,7 +86,7 @@ func (ch *progressCheck) end(c *client, o *operation, m *message) {
 
 // LastProgress returns the last time since which both a read and a write have had an answer. It needs Config.Progress.
 func (ch *progressCheck) LastProgress() sim.Time {
-	return slices.Min(ch.answeredAt[:min(len(ch.plan.final), progressVerbs)])
+	return slices.Min(ch.answeredAt[:min(len(ch.Plan.Final), progressVerbs)])
 }
 
 // FoundOutage reports whether a run with Config.Progress has broken that demand.
@@ -91,10 +94,10 @@ func (ch *progressCheck) FoundOutage() bool { return ch.config.Progress == nil }
 
 func (ch *progressCheck) reportOutage(out *outage, servers []sim.ProcID) {
 	first, last := out.first, out.last
-	v := ch.violation(checker.Liveness, "quorum-without-answer", uint64(last.asked), fmt.Sprintf(
+	v := ch.Violation(checker.Liveness, "quorum-without-answer", uint64(last.Asked), fmt.Sprintf(
 		"the clients had no answer to %s for %v, although a majority (%s) worked and was connected; progress under [faults] permits %v. The last error was %.200q",
-		first.Name, time.Duration(last.ended-first.ended).Round(time.Millisecond), strings.Join(hostNames(servers), ", "), ch.config.Progress.Within, last.reason))
-	v.Against = v.Against.With(first.client, first.Number).With(last.client, last.Number)
+		first.Name, time.Duration(last.Ended-first.Ended).Round(time.Millisecond), strings.Join(workplan.HostNames(servers), ", "), ch.config.Progress.Within, last.Reason))
+	v.Against = v.Against.With(first.ClientID, first.Number).With(last.ClientID, last.Number)
 	ch.config.Run.Findings.Add(v)
 	ch.config.Progress = nil // one violation is enough
 }
@@ -104,7 +107,7 @@ func (ch *progressCheck) reportOutage(out *outage, servers []sim.ProcID) {
 func (ch *progressCheck) triesSteadily(c *client) bool {
 	earlier := 0
 	for i := 0; &ch.clients[i] != c; i++ {
-		if ch.clients[i].kind.only == nil {
+		if ch.clients[i].kind.Only == nil {
 			earlier++
 		}
 	}
@@ -113,10 +116,10 @@ func (ch *progressCheck) triesSteadily(c *client) bool {
 
 // drawAttempt returns an operation that shows whether an outage lasts, if the client suspects one or tries steadily.
 func (ch *progressCheck) drawAttempt(c *client, words *sim.Words) (v sim.Value, suspects bool) {
-	if ch.config.Progress == nil || c.kind.only != nil {
+	if ch.config.Progress == nil || c.kind.Only != nil {
 		return v, false
 	}
-	at := int(words.Below(uint64(min(len(ch.plan.final), progressVerbs))))
+	at := int(words.Below(uint64(min(len(ch.Plan.Final), progressVerbs))))
 	if ch.outages[at].first == nil {
 		if other := progressVerbs - 1 - at; ch.outages[other].first != nil {
 			at = other
@@ -132,8 +135,8 @@ func (ch *progressCheck) drawAttempt(c *client, words *sim.Words) (v sim.Value, 
 	} else if len(servers) == 0 {
 		return v, false
 	}
-	attempt := choice{verb: ch.plan.final[at], server: oneOf(words, servers...)}
-	return sim.Value{N: attempt.number(), For: words.Between(0, int64(ch.config.Progress.Within/gapsOfOutage/2))}, true
+	attempt := workplan.Choice{Verb: ch.Plan.Final[at], Server: workplan.OneOf(words, servers...)}
+	return sim.Value{N: attempt.Number(), For: words.Between(0, int64(ch.config.Progress.Within/gapsOfOutage/2))}, true
 }
 
 func (ch *progressCheck) hadWork(*evidence.Counts) bool { return ch.sawMajority }

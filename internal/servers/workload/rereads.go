@@ -6,64 +6,41 @@ package workload
 
 import (
 	"slices"
+
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/judge"
 )
 
 // planRereads is for a client that has made its final reads. It reports false if they need not begin again.
 func (ch *keyCheck) planRereads(c *client) bool {
 	const partOfRecovery = 3
 	due := ch.finalAt.Add(ch.config.Recovery / partOfRecovery)
-	if ch.now() >= due {
+	if ch.Now() >= due {
 		return false
 	}
-	history := ch.inParts().history
+	ops := ch.InParts().History
 	isMissed, hasWritten := make([]bool, ch.config.Keys), false
 	isRead := make([]bool, ch.config.Keys)
-	for _, o := range history {
+	for _, o := range ops {
 		switch {
-		case !o.Final, o.client != c.id, o.key >= len(isMissed):
-		case o.isRead():
-			isMissed[o.key] = (isMissed[o.key] || !isRead[o.key]) && missesAWrite(o, history)
-			isRead[o.key] = true
-		case o.outcome == answered:
-			hasWritten = hasWritten || o.written() != ""
+		case !o.Final, o.ClientID != c.id, o.KeyNumber >= len(isMissed):
+		case o.IsRead():
+			isMissed[o.KeyNumber] = (isMissed[o.KeyNumber] || !isRead[o.KeyNumber]) && judge.MissesAWrite(o, ops)
+			isRead[o.KeyNumber] = true
+		case o.Outcome == history.Answered:
+			hasWritten = hasWritten || o.Written() != ""
 		}
 	}
 	if !slices.Contains(isMissed, true) {
 		return false
 	}
-	keepsAMiss := len(isMissed) > 1 || ch.plan.keepsWrites()
+	keepsAMiss := len(isMissed) > 1 || ch.Plan.KeepsWrites()
 	if keepsAMiss && !hasWritten {
-		c.next = c.inTurn(ch.plan.firstWrite(), max(0, slices.Index(isMissed, false)), 0)
-		c.next.isExtra = true
+		c.next = c.inTurn(ch.Plan.FirstWrite(), max(0, slices.Index(isMissed, false)), 0)
+		c.next.IsExtra = true
 		return true
 	}
-	c.paid, c.beginAt, ch.rereadAt = 0, due, due
+	c.paid, c.beginAt = 0, due
+	ch.judges.ReadsAgainAt(due)
 	return ch.planFinal(c, finalReads)
-}
-
-// missesAWrite is a quick test. It reports true only for a read that is certainly wrong.
-func missesAWrite(read *operation, history []*operation) bool {
-	var newest *operation // of the acknowledged changes before the read
-	var shownUntil int64  // no write that the read may show has taken effect later
-	for _, o := range history {
-		if o.Key != read.Key || o.written() == "" && o.verb.does != deletes {
-			continue
-		}
-		if read.shows(o) {
-			shownUntil = max(shownUntil, o.latestEffect())
-		}
-		if o.outcome == answered && !o.refused() && o.ret < read.call {
-			newest = o
-		}
-	}
-	return newest != nil && !read.shows(newest) && (read.verb.does == readsLog || shownUntil < newest.call)
-}
-
-// lastFinalReads drops the reads of one key that later ones have repeated.
-func (run *runState) lastFinalReads(final []*operation) []*operation {
-	isEarly := func(o *operation) bool { return o.began < run.rereadAt }
-	if len(final) == 0 || isEarly(final[len(final)-1]) {
-		return final
-	}
-	return slices.DeleteFunc(final, isEarly)
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 )
 
 // responder is the server that a process has named for its current operation.
@@ -17,7 +19,7 @@ type responder struct {
 }
 
 // takeResponder takes a message "responded". It ignores one that a thread sends after its operation.
-func (d *device) takeResponder(m *message) {
+func (d *device) takeResponder(m *messages.Message) {
 	if len(m.Calls) == 0 || slices.Contains(m.Calls, int64(d.responder.operation)) {
 		d.responder.server = m.Name
 	}
@@ -32,6 +34,6 @@ func (d *device) serverNamed(name string) string {
 			return stage.NameOf(server)
 		}
 	}
-	d.workload.misuse(d.proc, "says that %.40q has responded: name one of %s, or its address", name, strings.Join(hostNames(servers), ", "))
+	d.workload.misuse(d.proc, "says that %.40q has responded: name one of %s, or its address", name, strings.Join(workplan.HostNames(servers), ", "))
 	return ""
 }

@@ -8,17 +8,17 @@ package workload
 // and the judge takes them for reads like all others.
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
-
-const writeLost = "write-lost"
 
 // rounds says how far the clients are.
 type rounds struct {
@@ -34,22 +34,22 @@ type rounds struct {
 
 // round is the part of one client in a round.
 type round struct {
-	todo  []choice
+	todo  []workplan.Choice
 	waits bool // for the other clients to end the round
 }
 
 // openKey is a key that the clients must read again.
 type openKey struct {
 	key       int
-	answers   string            // of the last round
-	reads     []*operation      // of the first round with those answers
-	violation checker.Violation // that they show
+	answers   string               // of the last round
+	reads     []*history.Operation // of the first round with those answers
+	violation checker.Violation    // that they show
 }
 
 // planRound chooses the client's next operation of the round. The last client that ends a round begins the next one.
 func (ch *keyCheck) planRound(c *client) {
 	own := &ch.rounds.of[c.id-1]
-	for len(own.todo) > 0 && own.todo[0].server == c.failedAt && ch.gone(c.failedAt) {
+	for len(own.todo) > 0 && own.todo[0].Server == c.failedAt && ch.gone(c.failedAt) {
 		own.todo = own.todo[1:]
 	}
 	own.waits = len(own.todo) == 0
@@ -60,19 +60,19 @@ func (ch *keyCheck) planRound(c *client) {
 	case c.finished:
 		c.beginAt = sim.Never
 	case len(own.todo) == 0:
-		c.planned, c.beginAt = false, ch.now().Add(retryPause)
-	case own.todo[0].verb == ch.plan.final[0]:
+		c.planned, c.beginAt = false, ch.Now().Add(messages.RetryPause)
+	case own.todo[0].Verb == ch.Plan.Final[0]:
 		c.next, c.beginAt = own.todo[0], max(c.beginAt, ch.rounds.began)
 	default:
-		c.next = c.inTurn(own.todo[0].verb, own.todo[0].key, 0)
+		c.next = c.inTurn(own.todo[0].Verb, own.todo[0].Key, 0)
 	}
 }
 
 // end takes an answered operation out of its round.
-func (ch *keyCheck) end(c *client, o *operation, _ *message) {
+func (ch *keyCheck) end(c *client, o *history.Operation, _ *messages.Message) {
 	own := &ch.rounds.of[c.id-1]
-	isOwed := o.Final && !c.next.isExtra && !c.settles()
-	if isOwed && o.outcome == answered && len(own.todo) > 0 {
+	isOwed := o.Final && !c.next.IsExtra && !c.settles()
+	if isOwed && o.Outcome == history.Answered && len(own.todo) > 0 {
 		own.todo = own.todo[1:]
 	}
 }
@@ -85,12 +85,12 @@ func (ch *keyCheck) nextRound() {
 	r := &ch.rounds
 	hasRead := len(r.open) > 0
 	ch.closeKeys()
-	r.first, r.lastBegan, r.began = len(ch.history), r.began, ch.now()
+	r.first, r.lastBegan, r.began = len(ch.History), r.began, ch.Now()
 	switch {
 	case len(r.open) > 0:
-		r.began = ch.now().Add(max(retryPause, time.Duration(ch.now()-r.openedAt)/pausesOfRounds))
+		r.began = ch.Now().Add(max(messages.RetryPause, time.Duration(ch.Now()-r.openedAt)/pausesOfRounds))
 	case !hasRead:
-		r.openedAt, r.lastBegan = ch.now(), 0
+		r.openedAt, r.lastBegan = ch.Now(), 0
 		for key := range ch.config.Keys {
 			r.open = append(r.open, openKey{key: key})
 		}
@@ -110,25 +110,25 @@ func (ch *keyCheck) nextRound() {
 }
 
 // roundOfReads asks a server that owes no answers only in the first round, where its answers must not be invented.
-func (ch *keyCheck) roundOfReads(c *client, first bool) (all []choice) {
+func (ch *keyCheck) roundOfReads(c *client, first bool) (all []workplan.Choice) {
 	for i := range c.servers {
 		server := c.servers[(int(c.id)-1+i)%len(c.servers)]
-		if c.kind.only != nil || !first && ch.gone(server) {
+		if c.kind.Only != nil || !first && ch.gone(server) {
 			continue
 		}
 		for _, k := range ch.rounds.open {
-			all = append(all, choice{verb: ch.plan.final[0], key: k.key, server: server})
+			all = append(all, workplan.Choice{Verb: ch.Plan.Final[0], Key: k.key, Server: server})
 		}
 	}
 	return all
 }
 
-func (ch *keyCheck) roundOfWrites(c *client) (all []choice) {
-	for at, v := range ch.plan.verbs {
-		if at == ch.plan.final[1] && c.kind.only == nil {
-			all = append(all, choice{verb: at, key: int(c.id) % ch.config.Keys})
-		} else if o := ch.neverAnswered(at); o != nil && o.client == c.id && v.does != unjudged && at != ch.plan.final[0] {
-			all = append(all, choice{verb: at, key: c.keyToRepeat(o)})
+func (ch *keyCheck) roundOfWrites(c *client) (all []workplan.Choice) {
+	for at, v := range ch.Plan.Verbs {
+		if at == ch.Plan.Final[1] && c.kind.Only == nil {
+			all = append(all, workplan.Choice{Verb: at, Key: int(c.id) % ch.config.Keys})
+		} else if o := ch.NeverAnswered(at); o != nil && o.ClientID == c.id && v.Does != workplan.Unjudged && at != ch.Plan.Final[0] {
+			all = append(all, workplan.Choice{Verb: at, Key: c.keyToRepeat(o)})
 		}
 	}
 	return all
@@ -136,22 +136,22 @@ func (ch *keyCheck) roundOfWrites(c *client) (all []choice) {
 
 // closeKeys leaves only those keys open whose answers in the last round would be a violation at the deadline.
 func (ch *keyCheck) closeKeys() {
-	r, byKey := &ch.rounds, map[int][]*operation{}
-	for _, o := range ch.history[r.first:] {
-		if len(r.open) > 0 && o.isRead() && !ch.gone(o.asked) {
-			byKey[o.key] = append(byKey[o.key], o)
+	r, byKey := &ch.rounds, map[int][]*history.Operation{}
+	for _, o := range ch.History[r.first:] {
+		if len(r.open) > 0 && o.IsRead() && !ch.gone(o.Asked) {
+			byKey[o.KeyNumber] = append(byKey[o.KeyNumber], o)
 		}
 	}
 	var open []openKey
 	for _, k := range r.open {
 		var answers []string
 		for _, o := range byKey[k.key] {
-			answers = append(answers, o.Server+o.attempt().Seen.Text+"\n")
+			answers = append(answers, o.Server+o.Attempt().Seen.Text+"\n")
 		}
 		slices.Sort(answers)
 		if all := strings.Join(answers, ""); all != k.answers {
 			k.answers, k.reads = all, byKey[k.key]
-			k.violation = ch.compare(k.reads)
+			k.violation = ch.judges.Compare(k.reads)
 		}
 		if k.violation.Rule != "" && !ch.lacksMajority() {
 			open = append(open, k)
@@ -160,63 +160,20 @@ func (ch *keyCheck) closeKeys() {
 	r.open = open
 }
 
-// compare returns the violation that the reads of a key in one round show, or the zero value.
-func (ch *keyCheck) compare(all []*operation) checker.Violation {
-	if len(all) == 0 {
-		return checker.Violation{}
-	}
-	one := all[0]
-	if at := slices.IndexFunc(all, func(o *operation) bool { return o.attempt().Seen != one.attempt().Seen }); at >= 0 {
-		named := []*operation{all[at], one}
-		if missed, _ := ch.misses(one, adviceSteps); missed.Rule != "" {
-			slices.Reverse(named)
-		}
-		text := fmt.Sprintf("%s has one state at %s, and another at %s, as %s and %s show", one.Key, named[0].endedAt, named[1].endedAt, named[0].name(), named[1].name())
-		return unmarked(checker.StateMachineSafety, "servers-disagree", text, named)
-	}
-	missed, decided := ch.misses(one, ch.budget())
-	if !decided {
-		ch.undecidedKeys = append(ch.undecidedKeys, one.Key)
-	}
-	return missed
-}
-
 // JudgeOpenKeys is for the last deadline of a run that has another violation in place of Overdue. It reports whether
 // it has found one. Open keys are violations if the servers had half of the last phase to agree, and the answers are from its last quarter.
 func (ch *keyCheck) JudgeOpenKeys(when string) bool {
-	r, now := &ch.rounds, ch.now()
+	r, now := &ch.rounds, ch.Now()
 	if phase := now - ch.finalAt; now-r.openedAt < phase/2 || now-r.lastBegan > phase/4 {
 		return false
 	}
 	for _, k := range r.open {
-		for _, v := range distinct([]checker.Violation{k.violation, ch.lossBehind(k)}) {
+		for _, v := range history.Distinct([]checker.Violation{k.violation, ch.judges.LossBehind(k.violation, k.reads)}) {
 			v.Detail += ". The servers still gave these answers " + when
 			r.violations = append(r.violations, v)
 		}
 	}
 	return len(r.open) > 0
-}
-
-// lossBehind returns the loss of a key on which the servers disagree, if each of their states lacks a write. Otherwise a
-// known disagreement would hide it.
-func (ch *keyCheck) lossBehind(k openKey) (loss checker.Violation) {
-	if k.violation.Rule == writeLost && ch.plan.model == setModel {
-		_, loss = ch.keyHistory(k.reads[0].Key, 0).lossesInSet(k.reads[0])
-	}
-	if k.violation.Rule == writeLost {
-		return loss
-	}
-	for i, read := range k.reads {
-		if slices.ContainsFunc(k.reads[:i], read.hasAnswerOf) {
-			continue
-		}
-		missed, _ := ch.misses(read, ch.budget())
-		if missed.Rule == "" {
-			return missed
-		}
-		loss = cmp.Or(loss, missed)
-	}
-	return loss
 }
 
 // roundsOverdue is Overdue for a run with rounds. It returns a client that gets no answers, if that is why the rounds have not ended.

@@ -6,21 +6,23 @@ import (
 	"testing"
 
 	"raftsim/checker"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
 func TestSetAcceptsAnyOrderAndErrorsOfAllKinds(t *testing.T) {
-	for _, reads := range []string{linearizable, monotonic, stale} {
-		b, s := newBench(t, Settings{Model: setModel, Reads: reads}), newStore()
-		o := b.play(func(o op) message {
+	for _, reads := range []string{workplan.Linearizable, workplan.Monotonic, workplan.Stale} {
+		b, s := newBench(t, workplan.Settings{Model: workplan.SetModel, Reads: reads}), newStore()
+		o := b.play(func(o messages.Op) messages.Message {
 			switch o.Number % 11 {
 			case 3:
-				return message{Is: "failed"}
+				return messages.Message{Is: "failed"}
 			case 5:
 				s.serve(o)
-				return message{Is: "unknown"}
+				return messages.Message{Is: "unknown"}
 			case 7:
-				return message{Is: "unknown"}
+				return messages.Message{Is: "unknown"}
 			}
 			slices.Reverse(s.logs[o.Key])
 			return s.serve(o)
@@ -33,29 +35,29 @@ func TestSetAcceptsAnyOrderAndErrorsOfAllKinds(t *testing.T) {
 }
 
 func TestSetFindsEachHarm(t *testing.T) {
-	type mistake func(s *store, o op) message
-	loses := func(*store, op) message { return ok(nil) }
+	type mistake func(s *store, o messages.Op) messages.Message
+	loses := func(*store, messages.Op) messages.Message { return ok(nil) }
 	for _, c := range []struct {
 		reads, want string
 		mistake     mistake // at one early add
 	}{
-		{linearizable, "LIN/not-linearizable: a write was lost without a restart", loses},
-		{stale, "DUR/write-lost: without a restart", loses},
-		{stale, "LIN/dropped-took-effect: read", func(s *store, o op) message {
+		{workplan.Linearizable, "LIN/not-linearizable: a write was lost without a restart", loses},
+		{workplan.Stale, "DUR/write-lost: without a restart", loses},
+		{workplan.Stale, "LIN/dropped-took-effect: read", func(s *store, o messages.Op) messages.Message {
 			s.serve(o)
-			return message{Is: "failed"}
+			return messages.Message{Is: "failed"}
 		}},
-		{stale, "LIN/not-linearizable: read saw a value that no client wrote to its key", func(s *store, o op) message {
+		{workplan.Stale, "LIN/not-linearizable: read saw a value that no client wrote to its key", func(s *store, o messages.Op) messages.Message {
 			s.logs[o.Key] = append(s.logs[o.Key], "other")
 			return s.serve(o)
 		}},
-		{stale, "LIN/not-linearizable: read saw an append twice", func(s *store, o op) message {
+		{workplan.Stale, "LIN/not-linearizable: read saw an append twice", func(s *store, o messages.Op) messages.Message {
 			s.serve(o)
 			return s.serve(o)
 		}},
 	} {
 		s, adds := newStore(), 0
-		o := newBench(t, Settings{Model: setModel, Reads: c.reads}).play(func(o op) message {
+		o := newBench(t, workplan.Settings{Model: workplan.SetModel, Reads: c.reads}).play(func(o messages.Op) messages.Message {
 			if o.Name == "add" {
 				adds++
 			}
@@ -71,8 +73,8 @@ func TestSetFindsEachHarm(t *testing.T) {
 }
 
 func TestAKnownLossOfASetHidesNoLaterOne(t *testing.T) {
-	b, s, adds := newBench(t, Settings{Model: setModel, Reads: stale, Keys: 1}), newStore(), 0
-	o := b.play(func(o op) message {
+	b, s, adds := newBench(t, workplan.Settings{Model: workplan.SetModel, Reads: workplan.Stale, Keys: 1}), newStore(), 0
+	o := b.play(func(o messages.Op) messages.Message {
 		if o.Name != "add" {
 			return s.serve(o)
 		}
@@ -93,13 +95,13 @@ func TestAKnownLossOfASetHidesNoLaterOne(t *testing.T) {
 }
 
 func TestSetWithoutAFinalReadHasNoPass(t *testing.T) {
-	for _, reads := range []string{linearizable, stale} {
+	for _, reads := range []string{workplan.Linearizable, workplan.Stale} {
 		for _, areExcused := range []bool{false, true} {
-			b, s := newBench(t, Settings{Model: setModel, Reads: reads}), newStore()
+			b, s := newBench(t, workplan.Settings{Model: workplan.SetModel, Reads: reads}), newStore()
 			b.config.Gone = func(sim.ProcID) bool { return areExcused }
-			o := b.play(func(o op) message {
+			o := b.play(func(o messages.Op) messages.Message {
 				if o.Final && o.Name == "read" && o.Key == "k0" {
-					return message{Is: "failed"}
+					return messages.Message{Is: "failed"}
 				}
 				return s.serve(o)
 			})

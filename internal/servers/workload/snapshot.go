@@ -6,37 +6,39 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/machinecopy"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/messages"
 	"raftsim/internal/servers/requests"
 	"raftsim/sim"
 )
 
 // keepRequest follows the event that begins an operation.
-func (w *Workload) keepRequest(client sim.ProcID, o *operation) {
+func (w *Workload) keepRequest(client sim.ProcID, o *history.Operation) {
 	if machinecopy.Of(w.config.Run.Events) != nil {
 		w.config.Sends(client, requests.Asked{Client: o.Client, Number: int(o.Number), Name: o.Name, Server: o.Server, Key: o.Key, Value: o.Value, Old: o.Old})
 	}
 }
 
 // keepWhole follows the event that ends an operation. It gives an exported history all that the client has reported.
-func (w *Workload) keepWhole(o *operation, m *message) {
+func (w *Workload) keepWhole(o *history.Operation, m *messages.Message) {
 	collector := machinecopy.Of(w.config.Run.Events)
 	if collector == nil {
 		return
 	}
-	text := fmt.Sprintf("gets an error for %s (%s) at %s: %s", o.name(), o.what(), o.endedAt, m.Text)
-	if o.outcome == answered {
-		answer := string(o.answer)
+	text := fmt.Sprintf("gets an error for %s (%s) at %s: %s", o.Label(), o.What(), o.EndedAt, m.Text)
+	if o.Outcome == history.Answered {
+		answer := string(o.Answer)
 		if answer == "null" {
-			answer = o.answerText()
+			answer = o.AnswerText()
 		}
-		text = fmt.Sprintf("has the response to %s (%s) from %s: %s", o.name(), o.what(), o.endedAt, answer)
+		text = fmt.Sprintf("has the response to %s (%s) from %s: %s", o.Label(), o.What(), o.EndedAt, answer)
 		if m.Text != "" {
 			text += "; error: " + m.Text
 		}
 	}
-	if o.tried != nil {
-		text += "; it tried " + string(o.tried)
+	if o.Tried != nil {
+		text += "; it tried " + string(o.Tried)
 	}
 	collector.SetText(text)
-	w.config.Run.Events.Add(stage.ClientBase+sim.ProcID(o.client), kind.Reported, "", "number", o.Number, "whole", string(o.answer))
+	w.config.Run.Events.Add(stage.ClientBase+sim.ProcID(o.ClientID), kind.Reported, "", "number", o.Number, "whole", string(o.Answer))
 }

@@ -12,29 +12,16 @@ import (
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
 const replicasDiffer = "replicas-differ"
 
-// State is simclient.State.
-type State struct {
-	Part     string
-	Position uint64
-	Digest   string
-}
-
-// place returns the position in words. Only states of one place are compared.
-func (s State) place() string {
-	if s.Part == "" {
-		return fmt.Sprint("position ", s.Position)
-	}
-	return fmt.Sprintf("position %d of %s", s.Position, s.Part)
-}
-
 // sighting is a state that a server has shown.
 type sighting struct {
-	State
+	messages.State
 	server sim.ProcID
 	life   uint64
 	at     sim.Time
@@ -55,7 +42,7 @@ func (t *states) add(s sighting) {
 	if t.byPlace == nil {
 		t.byPlace, t.since = map[string][]sighting{}, map[string]sim.Time{}
 	}
-	place := s.place()
+	place := s.Place()
 	t.all = append(t.all, s)
 	t.byPlace[place] = append(t.byPlace[place], s)
 	if t.byPlace[place][0].Digest != s.Digest && !slices.Contains(t.disputed, place) {
@@ -64,8 +51,8 @@ func (t *states) add(s sighting) {
 }
 
 // witnesses returns the servers that have shown a state.
-func (t *states) witnesses(s State) (servers []sim.ProcID) {
-	for _, other := range t.byPlace[s.place()] {
+func (t *states) witnesses(s messages.State) (servers []sim.ProcID) {
+	for _, other := range t.byPlace[s.Place()] {
 		if other.Digest == s.Digest {
 			servers = append(servers, other.server)
 		}
@@ -181,7 +168,7 @@ func (ch *replicaCheck) reportDispute(d dispute) {
 	t.named = append(t.named, d.odd)
 	t.since[mark] = agreed.at
 	its, theirs := differingParts(d.odd.Digest, d.usual.Digest)
-	text := fmt.Sprintf("has %q at %s, where %s had %q. ", its, d.odd.place(), t.witnessWords(d), theirs)
+	text := fmt.Sprintf("has %q at %s, where %s had %q. ", its, d.odd.Place(), t.witnessWords(d), theirs)
 	if !d.decided {
 		text += "No majority says which is right. "
 		if other := markOf(t.lastAgreed(d.usual), d.usual); other != mark {
@@ -195,7 +182,7 @@ func (ch *replicaCheck) reportDispute(d dispute) {
 	text += fmt.Sprintf("%s showed this at %v, and %s", name, time.Duration(d.odd.at).Round(time.Millisecond), before)
 	ch.note(d.odd.server, kind.Differed, text, "part", d.odd.Part, "position", d.odd.Position, "digest", its, "seen", d.odd.at, "since", agreed.at,
 		"others", others, "theirs", theirs, "odd", d.decided, "mark", 1)
-	v := ch.violation(checker.StateMachineSafety, replicasDiffer, uint64(d.odd.server), name+" "+text)
+	v := ch.Violation(checker.StateMachineSafety, replicasDiffer, uint64(d.odd.server), name+" "+text)
 	v.Against = checker.Evidence{Kind: kind.Differed, Node: v.Node}
 	v.Mark = mark
 	ch.config.Run.Findings.Add(v)
@@ -203,8 +190,8 @@ func (ch *replicaCheck) reportDispute(d dispute) {
 
 // witnessWords names the servers that have shown the usual state. If the odd server is among them, it comes last, with its time.
 func (t *states) witnessWords(d dispute) string {
-	names := hostNames(slices.DeleteFunc(t.witnesses(d.usual.State), func(server sim.ProcID) bool { return server == d.odd.server }))
-	all := t.byPlace[d.odd.place()]
+	names := workplan.HostNames(slices.DeleteFunc(t.witnesses(d.usual.State), func(server sim.ProcID) bool { return server == d.odd.server }))
+	all := t.byPlace[d.odd.Place()]
 	at := slices.IndexFunc(all, func(s sighting) bool { return s.server == d.odd.server && s.Digest == d.usual.Digest })
 	if at < 0 {
 		return sentences.List(names)
@@ -255,8 +242,8 @@ func (ch *replicaCheck) addEvidence(c *evidence.Counts) {
 	}
 	for _, s := range ch.states.all {
 		first := ch.states.all[0]
-		hasCounterpart := len(servers) == 1 || slices.ContainsFunc(ch.states.byPlace[s.place()], func(other sighting) bool { return other.server != s.server })
-		if hasCounterpart && s.place() != first.place() && s.Digest != first.Digest {
+		hasCounterpart := len(servers) == 1 || slices.ContainsFunc(ch.states.byPlace[s.Place()], func(other sighting) bool { return other.server != s.server })
+		if hasCounterpart && s.Place() != first.Place() && s.Digest != first.Digest {
 			c.Compared.Add(stage.NameOf(s.server), 1)
 		}
 	}

@@ -5,18 +5,20 @@ import (
 	"testing"
 
 	"raftsim/checker"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
 // Each word is a server, a position and a digest. Its place in the list is its time. A "+" means the second life.
 func sightingOf(place int, word string) sighting {
 	life := uint64(1 + strings.Count(word, "+"))
-	return sighting{server: sim.ProcID(word[0] - '0'), life: life, State: State{Position: uint64(word[1] - '0'), Digest: word[2:3]}, at: sim.Time(place + 1)}
+	return sighting{server: sim.ProcID(word[0] - '0'), life: life, State: messages.State{Position: uint64(word[1] - '0'), Digest: word[2:3]}, at: sim.Time(place + 1)}
 }
 
 // reportsOf returns the violations of a run with these rounds, which commas separate.
 func reportsOf(t *testing.T, rounds string) []checker.Violation {
-	b := newBench(t, Settings{Model: "kv"})
+	b := newBench(t, workplan.Settings{Model: "kv"})
 	for i, word := range strings.Fields(rounds) {
 		b.Replicas.states.add(sightingOf(i, word))
 		if strings.HasSuffix(word, ",") {

@@ -8,15 +8,11 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
-
-// operated has an operator as c2.
-func operated() Settings {
-	return Settings{Model: "kv", Always: []string{"cas"}, Clients: []ClientSettings{
-		{Count: 1}, {Count: 1, Operations: []string{"move"}, Final: []string{"settle"}, Pause: time.Second},
-	}}
-}
 
 func TestSeedsDiffer(t *testing.T) {
 	var lacksGet, lacksMove, fast, slow, sticky int
@@ -24,27 +20,27 @@ func TestSeedsDiffer(t *testing.T) {
 		b := newBench(t, operated())
 		b.config.Seed = seed
 		wantPass(t, b, b.play(newStore().serve))
-		all := slices.DeleteFunc(slices.Clone(b.history), func(o *operation) bool { return o.Final || o.Draw == 0 })
-		count := func(is func(o *operation) bool) int {
-			return len(slices.DeleteFunc(slices.Clone(all), func(o *operation) bool { return !is(o) }))
+		all := slices.DeleteFunc(slices.Clone(b.History), func(o *history.Operation) bool { return o.Final || o.Draw == 0 })
+		count := func(is func(o *history.Operation) bool) int {
+			return len(slices.DeleteFunc(slices.Clone(all), func(o *history.Operation) bool { return !is(o) }))
 		}
 		add := func(sum *int, yes bool) {
 			if yes {
 				*sum++
 			}
 		}
-		own := count(func(o *operation) bool { return o.client == 1 })
-		if count(func(o *operation) bool { return (o.client == 2) != (o.Name == "move") }) > 0 || own > 4*50+4 {
+		own := count(func(o *history.Operation) bool { return o.ClientID == 1 })
+		if count(func(o *history.Operation) bool { return (o.ClientID == 2) != (o.Name == "move") }) > 0 || own > 4*50+4 {
 			t.Fatalf("seed %d: a client does what it must not, or %d operations", seed, own)
 		}
-		if weights := b.plan.drawWeights(seed, false); weights[position(b.plan.verbs, "cas")] == 0 || weights[position(b.plan.verbs, "put")] == 0 {
+		if weights := b.Plan.DrawWeights(seed, false); weights[workplan.IndexOf(b.Plan.Verbs, "cas")] == 0 || weights[workplan.IndexOf(b.Plan.Verbs, "put")] == 0 {
 			t.Fatalf("seed %d has the weights %v", seed, weights)
 		}
-		add(&lacksGet, own > 30 && count(func(o *operation) bool { return o.Name == "get" }) == 0)
+		add(&lacksGet, own > 30 && count(func(o *history.Operation) bool { return o.Name == "get" }) == 0)
 		add(&lacksMove, own == len(all))
 		add(&fast, own > 80)
 		add(&slow, own < 10)
-		add(&sticky, own > 30 && count(func(o *operation) bool { return o.client == 1 && o.Server != all[0].Server }) == 0)
+		add(&sticky, own > 30 && count(func(o *history.Operation) bool { return o.ClientID == 1 && o.Server != all[0].Server }) == 0)
 
 		// The recorded lines repeat the run on a calm base.
 		var lines []string
@@ -53,7 +49,7 @@ func TestSeedsDiffer(t *testing.T) {
 		}
 		again := newBench(t, operated(), lines...)
 		again.config.Pace.Listed = false
-		if again.play(newStore().serve); !slices.EqualFunc(b.history, again.history, func(a, b *operation) bool { return a.op == b.op && a.began == b.began }) {
+		if again.play(newStore().serve); !slices.EqualFunc(b.History, again.History, func(a, b *history.Operation) bool { return a.Op == b.Op && a.Began == b.Began }) {
 			t.Fatalf("seed %d: the recorded operations make another run", seed)
 		}
 	}
@@ -77,14 +73,14 @@ func TestEagerClientIsBusyBeforeAFault(t *testing.T) {
 func TestOperatorSettlesFirst(t *testing.T) {
 	for _, fails := range []uint64{3, 1000} {
 		b, s := newBench(t, operated(), "op c1 t0 = put k0 at n1 after 1s"), newStore()
-		o := b.play(func(o op) message {
+		o := b.play(func(o messages.Op) messages.Message {
 			if o.Name == "settle" && o.Number <= fails {
-				return message{Is: "unknown"}
+				return messages.Message{Is: "unknown"}
 			}
 			return s.serve(o)
 		})
 		var final []string
-		for _, o := range b.history[2:] {
+		for _, o := range b.History[2:] {
 			final = append(final, o.Client+" "+o.Name)
 		}
 		want := []string{"c2 settle", "c1 get", "c1 put", "c1 get"}
@@ -102,7 +98,7 @@ func TestOperatorSettlesFirst(t *testing.T) {
 
 func TestFinalWriteIsReadBack(t *testing.T) {
 	s := newStore()
-	o := newBench(t, Settings{Model: "kv"}, "op c1 t0 = put k0 at n1 after 1s").play(func(o op) message {
+	o := newBench(t, workplan.Settings{Model: "kv"}, "op c1 t0 = put k0 at n1 after 1s").play(func(o messages.Op) messages.Message {
 		if o.Final && o.Name == "put" {
 			return ok(nil)
 		}
@@ -112,9 +108,9 @@ func TestFinalWriteIsReadBack(t *testing.T) {
 }
 
 func TestVerdicts(t *testing.T) {
-	play := func(verdict ...message) (*bench, []string, string) {
-		b := newBench(t, Settings{Model: "own", Operations: map[string]int{"next": 1}}, "op c1 t0 = next k0 at n1 after 1s with 4711")
-		b.judge = func(h []record) message {
+	play := func(verdict ...messages.Message) (*bench, []string, string) {
+		b := newBench(t, workplan.Settings{Model: "own", Operations: map[string]int{"next": 1}}, "op c1 t0 = next k0 at n1 after 1s with 4711")
+		b.judge = func(h []messages.Record) messages.Message {
 			r := h[2]
 			if r.Draw != 4711 || r.Began != sim.Time(1020*time.Millisecond) || r.Ended != sim.Time(1040*time.Millisecond) || r.Error != "late" || string(r.Attempt) != "7" {
 				t.Errorf("record %+v", r)
@@ -125,9 +121,9 @@ func TestVerdicts(t *testing.T) {
 			}
 			return verdict[len(verdict)-1]
 		}
-		o := b.play(func(o op) message {
+		o := b.play(func(o messages.Op) messages.Message {
 			if o.Draw != 0 {
-				return message{Is: "unknown", Text: "late", Answer: []byte("7")}
+				return messages.Message{Is: "unknown", Text: "late", Answer: []byte("7")}
 			}
 			return ok(1)
 		})
@@ -137,15 +133,15 @@ func TestVerdicts(t *testing.T) {
 		}
 		return b, identities, o.Judgement.Undecided
 	}
-	_, got, _ := play(message{Is: "rejected", Name: "Watch ordered", Calls: []int64{1}}, message{Is: "undecided"}, message{Is: "rejected", Name: "unique"})
+	_, got, _ := play(messages.Message{Is: "rejected", Name: "Watch ordered", Calls: []int64{1}}, messages.Message{Is: "undecided"}, messages.Message{Is: "rejected", Name: "unique"})
 	if want := []string{"LIN/own-judge: watch-ordered", "LIN/own-judge: unique"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	b, got, undecided := play(message{Is: "exempt", Text: "leases"}, message{Is: "undecided", Text: "too long"})
+	b, got, undecided := play(messages.Message{Is: "exempt", Text: "leases"}, messages.Message{Is: "undecided", Text: "too long"})
 	if len(got) > 0 || !strings.HasSuffix(undecided, "too long") || !b.run.Exemptions.Has(checker.ExemptLeftOutByJudge) {
 		t.Errorf("violations %q, undecided %q, exemptions %v", got, undecided, b.run.Exemptions)
 	}
-	b, got, _ = play(message{Is: "exempt", Text: "leases"}, message{Is: "rejected", Name: "leases"})
+	b, got, _ = play(messages.Message{Is: "exempt", Text: "leases"}, messages.Message{Is: "rejected", Name: "leases"})
 	if len(got) != 1 || !b.run.Exemptions.Has(checker.ExemptLeftOutByJudge) {
 		t.Errorf("beside what the judge leaves out: violations %q, exemptions %v", got, b.run.Exemptions)
 	}
@@ -153,16 +149,16 @@ func TestVerdicts(t *testing.T) {
 
 func TestMisuseOfTheOperator(t *testing.T) {
 	b := newBench(t, operated())
-	if b.send(b.Open(stage.ClientBase+2, clientPath), message{Is: "retire", Name: "n1"}); b.Mistake() == nil || !strings.Contains(b.Mistake().Error(), "simclient.Retire outside an operation") {
+	if b.send(b.Open(stage.ClientBase+2, clientPath), messages.Message{Is: "retire", Name: "n1"}); b.Mistake() == nil || !strings.Contains(b.Mistake().Error(), "simclient.Retire outside an operation") {
 		t.Error(b.Mistake())
 	}
 	b = newBench(t, operated())
-	b.play(func(op) message { return message{Is: "replace", Name: "n3"} })
+	b.play(func(messages.Op) messages.Message { return messages.Message{Is: "replace", Name: "n3"} })
 	if b.Mistake() == nil || !strings.Contains(b.Mistake().Error(), `simclient.Replace for "n3": the servers are n1, n2`) {
 		t.Error(b.Mistake())
 	}
 	for _, line := range []string{"op c1 t0 = move k0 at n1 after 1s", "op c2 t0 = get k0 at n1 after 1s", "op c2 t0 = settle k0 at n1 after 1s", "op c1 t0 = get k0 at n1 after 1s with 16777216"} {
-		if d, err := b.run.Vocabulary.ParseLine(line); err == nil && b.plan.CheckDisturbance(d, b.config.Servers, 3) == nil {
+		if d, err := b.run.Vocabulary.ParseLine(line); err == nil && b.Plan.CheckDisturbance(d, b.config.Servers, 3) == nil {
 			t.Errorf("%s is accepted", line)
 		}
 	}
@@ -183,12 +179,12 @@ func TestSeldomOperationsAndFewOptions(t *testing.T) {
 	b := newBench(t, settings)
 	moves, narrow := 0, 0
 	for seed := range uint64(200) {
-		if b.plan.drawWeights(seed, false)[position(b.plan.verbs, "move")] > 0 {
+		if b.Plan.DrawWeights(seed, false)[workplan.IndexOf(b.Plan.Verbs, "move")] > 0 {
 			moves++
 		}
-		w, draws := &Workload{runState: &runState{plan: b.plan, config: Config{Seed: seed}}}, make(map[uint32]bool)
+		w, draws := &Workload{runState: &runState{Log: b.Log, config: Config{Seed: seed}}}, make(map[uint32]bool)
 		for draw := range uint32(100) {
-			draws[w.narrowed(choice{draw: draw})] = true
+			draws[w.narrowed(workplan.Choice{Draw: draw})] = true
 		}
 		if len(draws) <= 8 {
 			narrow++
@@ -203,13 +199,13 @@ func TestEagerClientAsksTheServerThatReturns(t *testing.T) {
 	b := newBench(t, operated())
 	b.play(newStore().serve)
 	w, asked := b.Workload, 0
-	w.asking, w.config.NextTurn = &w.clients[0], func() Turn { return Turn{At: w.now().Add(time.Second), Server: 2} }
+	w.asking, w.config.NextTurn = &w.clients[0], func() Turn { return Turn{At: w.Now().Add(time.Second), Server: 2} }
 	w.asking.asked, w.asking.habits = 0, &habits{weights: []uint64{1}, weight: 1, usual: 1e8, pause: 1e12, burst: 1, stay: 1, eager: true, most: 1}
-	usual := sim.KeyedWords(w.config.Seed, sim.MakeKey(PurposeOperation, sim.Subject{A: w.asking.proc, Ordinal: 1}))
+	usual := sim.KeyedWords(w.config.Seed, sim.MakeKey(workplan.PurposeOperation, sim.Subject{A: w.asking.proc, Ordinal: 1}))
 	w.asking.servers = []sim.ProcID{1, 1}
 	w.asking.servers[1-usual.Below(2)] = 2 // the client would ask n1
 	for seed := range uint64(100) {
-		if words := sim.KnobWords(seed, "test"); choiceOf(w.Draw(&words).N).server == 2 {
+		if words := sim.KnobWords(seed, "test"); workplan.ChoiceOf(w.Draw(&words).N).Server == 2 {
 			asked++
 		}
 	}
@@ -218,41 +214,9 @@ func TestEagerClientAsksTheServerThatReturns(t *testing.T) {
 	}
 }
 
-func TestNarrowedRunsHaveExactlyTheirOperations(t *testing.T) {
-	p := newBench(t, operated()).plan
-	if err := p.Narrow([]string{"move", "delete"}); err != nil {
-		t.Fatal(err)
-	}
-	for seed := range uint64(50) {
-		var drawn []verb
-		for at, weight := range p.drawWeights(seed, false) {
-			if weight > 0 {
-				drawn = append(drawn, p.verbs[at])
-			}
-		}
-		if got := verbNames(drawn); got != "cas, delete, move, put" {
-			t.Fatalf("seed %d has %s", seed, got)
-		}
-	}
-}
-
-func TestNarrowingLeavesOutOptionalOperations(t *testing.T) {
-	operations := map[string]int{"get": 1, "put": 1, Scan: 1, PutBoth: 1, GetPut: 1, Watch: 1, Next: 1}
-	p := newBench(t, Settings{Model: "kv", Positions: ofStore, Operations: operations, Always: []string{Scan}}).plan
-	if err := p.Narrow([]string{GetPut}); err != nil {
-		t.Fatal(err)
-	}
-	drawn := slices.DeleteFunc(slices.Clone(p.verbs), func(v verb) bool { return v.weight == 0 })
-	if got := verbNames(drawn); got != "get-put, put, scan" {
-		t.Errorf("the runs have %s", got)
-	}
-}
-
-func TestWideSeedsFeedLightOperations(t *testing.T) {
-	b := newBench(t, Settings{Model: "kv", Operations: map[string]int{"get": 100, "put": 100, "delete": 1}})
-	for seed := range uint64(50) {
-		if weights := b.plan.drawWeights(seed, true); slices.Max(weights) > 4 {
-			t.Errorf("seed %d: %s", seed, b.plan.DrawnWeights(seed, true))
-		}
-	}
+// operated has an operator as c2.
+func operated() workplan.Settings {
+	return workplan.Settings{Model: "kv", Always: []string{"cas"}, Clients: []workplan.ClientSettings{
+		{Count: 1}, {Count: 1, Operations: []string{"move"}, Final: []string{"settle"}, Pause: time.Second},
+	}}
 }

@@ -4,13 +4,17 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
 func TestOwnCheckerSeesTimeJumps(t *testing.T) {
 	const second = sim.Time(time.Second)
-	run := &runState{jumps: []timeJump{{at: 2 * second, by: time.Minute}}, history: []*operation{{outcome: answered, began: second, ended: 3 * second}}}
-	if r := (&ownCheck{idleCheck: idleCheck{run}}).records()[0]; r.Began != second || r.Ended != 63*second {
+	b := newBench(t, workplan.Settings{Model: "kv"})
+	b.TimeJumps(time.Minute)
+	b.History = []*history.Operation{{Outcome: history.Answered, Began: second, Ended: 3 * second}}
+	if r := b.Own.records()[0]; r.Began != 61*second || r.Ended != 63*second {
 		t.Errorf("it lasts from %v to %v", r.Began, r.Ended)
 	}
 }

@@ -13,12 +13,14 @@ import (
 	"time"
 
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 )
 
 // Trial has what some runs have shown about a judge. They must not run at the same time.
 type Trial struct {
-	plan    *Plan
-	verbs   []triedVerb // by position in Plan.verbs
+	plan    *workplan.Plan
+	verbs   []triedVerb // by position in Plan.Verbs
 	waiting *triedVerb  // the judge has a false history of this verb, and has given no verdict
 }
 
@@ -37,14 +39,12 @@ type trialRun struct {
 }
 
 // NewTrial returns nil unless only the judge of the client program judges the answers.
-func (p *Plan) NewTrial() *Trial {
-	if p.model != ownModel || !slices.ContainsFunc(p.verbs, verb.needsJudge) {
+func NewTrial(p *workplan.Plan) *Trial {
+	if p.Model != workplan.OwnModel || !slices.ContainsFunc(p.Verbs, workplan.Verb.NeedsJudge) {
 		return nil
 	}
-	return &Trial{plan: p, verbs: make([]triedVerb, len(p.verbs))}
+	return &Trial{plan: p, verbs: make([]triedVerb, len(p.Verbs))}
 }
-
-func (v verb) needsJudge() bool { return v.weight > 0 && !v.notJudged }
 
 // TakeEndOfJudge reports whether a false history has ended the judge. Its next process gets those of the other operations.
 func (ch *ownCheck) TakeEndOfJudge() bool {
@@ -59,18 +59,18 @@ func (ch *ownCheck) TakeEndOfJudge() bool {
 // Counts returns the result so far.
 func (t *Trial) Counts() (c evidence.Counts) {
 	for at, tried := range t.verbs {
-		v := t.plan.verbs[at]
-		if !v.needsJudge() {
+		v := t.plan.Verbs[at]
+		if !v.NeedsJudge() {
 			continue
 		}
-		c.Falsified.Add(v.name, tried.falsified)
+		c.Falsified.Add(v.Name, tried.falsified)
 		switch {
 		case tried.objected:
 			c.Objected++
 		case tried.reads && tried.falsified > 0:
-			c.IgnoredReads.Add(v.name, 1)
+			c.IgnoredReads.Add(v.Name, 1)
 		case tried.falsified > 0:
-			c.Ignored.Add(v.name, 1)
+			c.Ignored.Add(v.Name, 1)
 		}
 	}
 	return c
@@ -79,20 +79,20 @@ func (t *Trial) Counts() (c evidence.Counts) {
 // weights gives a run all operations, and more of those to which the judge has not objected yet.
 func (t *Trial) weights() (all []uint64) {
 	var most uint64
-	for _, v := range t.plan.verbs {
-		most = max(most, v.weight)
+	for _, v := range t.plan.Verbs {
+		most = max(most, v.Weight)
 	}
-	for at, v := range t.plan.verbs {
-		if v.needsJudge() && !t.verbs[at].objected {
-			v.weight += most / 2
+	for at, v := range t.plan.Verbs {
+		if v.NeedsJudge() && !t.verbs[at].objected {
+			v.Weight += most / 2
 		}
-		all = append(all, v.weight)
+		all = append(all, v.Weight)
 	}
 	return all
 }
 
 // nextHistory returns what the judge gets next, or false if it has seen all.
-func (ch *ownCheck) nextHistory() ([]record, bool) {
+func (ch *ownCheck) nextHistory() ([]messages.Record, bool) {
 	t, run := ch.config.Trial, &ch.trial
 	if t == nil {
 		return ch.records(), true
@@ -108,53 +108,53 @@ func (ch *ownCheck) nextHistory() ([]record, bool) {
 	}
 	run.verdict, t.waiting = "", nil
 	for ways := falsifications(); run.pairs < len(t.verbs)*len(ways); run.pairs++ {
-		at := (ch.plan.final[0] + run.pairs/len(ways)) % len(t.verbs) // the final read comes first, in case the judge does not end
+		at := (ch.Plan.Final[0] + run.pairs/len(ways)) % len(t.verbs) // the final read comes first, in case the judge does not end
 		tried := &t.verbs[at]
-		if tried.objected || !ch.plan.verbs[at].needsJudge() {
+		if tried.objected || !ch.Plan.Verbs[at].NeedsJudge() {
 			continue
 		}
-		history := ch.records()
-		var answered []*record
-		for i := range history {
-			if r := &history[i]; r.Name == ch.plan.verbs[at].name && !r.Unknown {
+		ops := ch.records()
+		var answered []*messages.Record
+		for i := range ops {
+			if r := &ops[i]; r.Name == ch.Plan.Verbs[at].Name && !r.Unknown {
 				answered = append(answered, r)
 			}
 		}
-		differs := func(r *record) bool { return !bytes.Equal(r.Answer, answered[0].Answer) }
-		tried.reads = tried.reads || at == ch.plan.final[0] && slices.ContainsFunc(answered, differs)
+		differs := func(r *messages.Record) bool { return !bytes.Equal(r.Answer, answered[0].Answer) }
+		tried.reads = tried.reads || at == ch.Plan.Final[0] && slices.ContainsFunc(answered, differs)
 		ways[run.pairs%len(ways)](answered)
-		history = slices.DeleteFunc(history, func(r record) bool { return r.Name == "" })
-		if !reflect.DeepEqual(history, ch.records()) {
+		ops = slices.DeleteFunc(ops, func(r messages.Record) bool { return r.Name == "" })
+		if !reflect.DeepEqual(ops, ch.records()) {
 			run.pairs++
 			tried.falsified++
 			tried.objected, t.waiting = true, tried
-			return history, true
+			return ops, true
 		}
 	}
 	return nil, false
 }
 
 // falsifications change the answered records of an operation. A record without a name is deleted.
-func falsifications() []func([]*record) {
-	each := func(change func(*record)) func([]*record) {
-		return func(all []*record) {
+func falsifications() []func([]*messages.Record) {
+	each := func(change func(*messages.Record)) func([]*messages.Record) {
+		return func(all []*messages.Record) {
 			for _, r := range all {
 				change(r)
 			}
 		}
 	}
-	values := func(change func(any) any) func([]*record) {
-		return each(func(r *record) { r.Answer = changedAnswer(r.Answer, change) })
+	values := func(change func(any) any) func([]*messages.Record) {
+		return each(func(r *messages.Record) { r.Answer = changedAnswer(r.Answer, change) })
 	}
-	return []func([]*record){
-		func(all []*record) { each(func(r *record) { r.Answer = all[0].Answer })(all) }, // old answers, and those of another key
-		func(all []*record) { // answers from the future
+	return []func([]*messages.Record){
+		func(all []*messages.Record) { each(func(r *messages.Record) { r.Answer = all[0].Answer })(all) }, // old answers, and those of another key
+		func(all []*messages.Record) { // answers from the future
 			for i, r := range all[:len(all)/2] {
 				other := all[len(all)-1-i]
 				r.Answer, other.Answer = other.Answer, r.Answer
 			}
 		},
-		each(func(r *record) { r.Answer = json.RawMessage("null") }),
+		each(func(r *messages.Record) { r.Answer = json.RawMessage("null") }),
 		values(only(func(string) string { return "" })),
 		values(only(func(json.Number) json.Number { return "0" })),
 		values(only(otherText)),
@@ -163,8 +163,8 @@ func falsifications() []func([]*record) {
 		values(only(func(list []any) []any { return list[len(list)/2:] })),
 		values(only(func(list []any) []any { return slices.Concat(list, list) })),
 		// These are for judges that look only at the order or the times of operations.
-		each(func(r *record) { r.Name = "" }),
-		each(func(r *record) { r.Ended = r.Ended.Add(time.Hour) }),
+		each(func(r *messages.Record) { r.Name = "" }),
+		each(func(r *messages.Record) { r.Ended = r.Ended.Add(time.Hour) }),
 	}
 }
 

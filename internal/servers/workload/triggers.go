@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -15,13 +17,6 @@ import (
 type cue struct {
 	at       sim.Time
 	recovery bool // the server has got over a fault
-}
-
-// involved is a position of package simclient.
-type involved struct {
-	Kind   string
-	Number int64
-	From   string `json:",omitempty"`
 }
 
 const (
@@ -33,40 +28,40 @@ const (
 // Cue says that something rare has happened at a server, such as a step of its recovery from a fault.
 func (w *Workload) Cue(server sim.ProcID, recovery bool) {
 	last := w.cues[server]
-	w.cues[server] = cue{at: w.now(), recovery: recovery || last.recovery && w.isFresh(last)}
+	w.cues[server] = cue{at: w.Now(), recovery: recovery || last.recovery && w.isFresh(last)}
 }
 
-func (w *Workload) isFresh(c cue) bool { return w.now() < c.at.Add(w.config.Settling) }
+func (w *Workload) isFresh(c cue) bool { return w.Now() < c.at.Add(w.config.Settling) }
 
 // sleepLimit returns the time after which a waiting client asks again.
 func (c *client) sleepLimit() time.Duration {
-	if !c.next.cued || c.workload.final {
-		return longestSleep
+	if !c.next.Cued || c.workload.final {
+		return messages.LongestSleep
 	}
 	return c.workload.timeBetweenLooks()
 }
 
 func (w *Workload) timeBetweenLooks() time.Duration {
-	return min(max(w.config.Settling/looksForCue, time.Millisecond), longestSleep)
+	return min(max(w.config.Settling/looksForCue, time.Millisecond), messages.LongestSleep)
 }
 
 // endPauseAtCue lets a cued operation begin now if its server has shown a cue during its pause.
 func (c *client) endPauseAtCue() {
 	w := c.workload
-	if !c.next.cued || w.final || c.beginAt <= w.now() || w.cues[c.next.server].at <= c.pausesSince {
+	if !c.next.Cued || w.final || c.beginAt <= w.Now() || w.cues[c.next.Server].at <= c.pausesSince {
 		return
 	}
-	c.beginAt = w.now()
+	c.beginAt = w.Now()
 	if w.config.Triggered != nil {
-		w.config.Triggered(c.next.line, w.now())
+		w.config.Triggered(c.next.Line, w.Now())
 	}
 }
 
 // involve remembers the positions of an operation for its name and for its server.
-func (run *runState) involve(name, server string, all []involved) {
+func (run *runState) involve(name, server string, all []messages.Involved) {
 	for _, p := range all {
 		for _, p.From = range [...]string{name, server} {
-			run.involved = slices.DeleteFunc(run.involved, func(old involved) bool { return old.Kind == p.Kind && old.From == p.From })
+			run.involved = slices.DeleteFunc(run.involved, func(old messages.Involved) bool { return old.Kind == p.Kind && old.From == p.From })
 			run.involved = append(run.involved, p)
 		}
 	}
@@ -74,20 +69,20 @@ func (run *runState) involve(name, server string, all []involved) {
 }
 
 // positionsFor returns the positions that an operation gets: none if it is not cued, and none of other servers.
-func (w *Workload) positionsFor(c choice) []involved {
-	if !c.cued {
+func (w *Workload) positionsFor(c workplan.Choice) []messages.Involved {
+	if !c.Cued {
 		return nil
 	}
-	others := hostNames(slices.DeleteFunc(slices.Clone(w.config.Servers), func(id sim.ProcID) bool { return id == c.server }))
-	return slices.DeleteFunc(slices.Clone(w.involved), func(p involved) bool { return slices.Contains(others, p.From) })
+	others := workplan.HostNames(slices.DeleteFunc(slices.Clone(w.config.Servers), func(id sim.ProcID) bool { return id == c.Server }))
+	return slices.DeleteFunc(slices.Clone(w.involved), func(p messages.Involved) bool { return slices.Contains(others, p.From) })
 }
 
 // drawCued makes a drawn operation a cued one, if the client has one to spare. It returns its pause. The operation follows a
 // fresh cue, or else waits for one.
-func (c *client) drawCued(words *sim.Words, chosen *choice, pause int64) int64 {
+func (c *client) drawCued(words *sim.Words, chosen *workplan.Choice, pause int64) int64 {
 	w, h := c.workload, c.habits
 	server, found := c.drawCue(words)
-	spare := spareCued + int64(w.now())/max(h.pause, 1) - h.cued
+	spare := spareCued + int64(w.Now())/max(h.pause, 1) - h.cued
 	if !found.recovery { // log lines must not use up what the next recovery needs
 		spare -= spareCued / 2
 	}
@@ -99,7 +94,7 @@ func (c *client) drawCued(words *sim.Words, chosen *choice, pause int64) int64 {
 	if server == 0 {
 		return pause
 	}
-	chosen.server = server
+	chosen.Server = server
 	soon := int64(w.config.Settling/4) >> words.Below(8)
 	return min(pause, soon<<min(c.failures, 8))
 }
@@ -118,23 +113,23 @@ func (c *client) drawCue(words *sim.Words) (server sim.ProcID, found cue) {
 
 // drawLikeRecent marks an operation as cued. It gives it the key of the last answered operation of some verb, or the next key.
 // Half of them also get its draw, so that options with the same word name the same things.
-func (c *client) drawLikeRecent(words *sim.Words, chosen *choice) {
+func (c *client) drawLikeRecent(words *sim.Words, chosen *workplan.Choice) {
 	w := c.workload
-	chosen.cued = true
+	chosen.Cued = true
 	if len(w.recent) == 0 {
 		return
 	}
-	like := oneOf(words, w.recent...)
-	chosen.key = (like.key + oneOf(words, 0, 0, 0, 1)) % w.config.Keys
-	if words.Below(2) == 0 && like.draw != 0 && like.verb != chosen.verb {
-		chosen.draw = like.draw
+	like := workplan.OneOf(words, w.recent...)
+	chosen.Key = (like.Key + workplan.OneOf(words, 0, 0, 0, 1)) % w.config.Keys
+	if words.Below(2) == 0 && like.Draw != 0 && like.Verb != chosen.Verb {
+		chosen.Draw = like.Draw
 	}
 }
 
 // noteRecent takes an answered operation.
-func (w *Workload) noteRecent(answered choice) {
+func (w *Workload) noteRecent(answered workplan.Choice) {
 	const mostVerbs = 4
-	w.recent = slices.DeleteFunc(w.recent, func(old choice) bool { return old.verb == answered.verb })
+	w.recent = slices.DeleteFunc(w.recent, func(old workplan.Choice) bool { return old.Verb == answered.Verb })
 	w.recent = append(w.recent, answered)
 	w.recent = slices.Delete(w.recent, 0, max(0, len(w.recent)-mostVerbs))
 }

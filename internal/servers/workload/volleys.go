@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -24,92 +26,80 @@ const (
 	leaderPatience = 6 // times Config.Settling
 )
 
-// role names the server of an operation, so that its line keeps its meaning when other servers win the elections.
-type role uint8
-
-const (
-	anyRole          role = iota
-	roleLeader            // the client waits for one that is not cut off
-	roleLastLeader        // Leaders.Newest
-	roleFormerLeader      // Leaders.Deposed
-)
-
-var roleNames = []string{roleLeader: "leader", roleLastLeader: "last-leader", roleFormerLeader: "former-leader"}
-
 // chooseByRole sets the server of the next operation. It reports false while the client waits for a leader. If the client
 // asks no server with the role, the operation keeps the server of its line.
 func (c *client) chooseByRole() bool {
 	w := c.workload
 	leaders := w.config.Leaders()
-	if c.next.role == roleLeader && !leaders.Serves {
-		return w.now() >= c.beginAt.Add(leaderPatience*w.config.Settling)
+	if c.next.Role == workplan.RoleLeader && !leaders.Serves {
+		return w.Now() >= c.beginAt.Add(leaderPatience*w.config.Settling)
 	}
 	server := leaders.Newest
-	if c.next.role == roleFormerLeader {
+	if c.next.Role == workplan.RoleFormerLeader {
 		server = leaders.Deposed
 	}
 	if slices.Contains(c.servers, server) {
-		c.next.server = server
+		c.next.Server = server
 	}
 	return true
 }
 
 // drawInVolley moves a drawn operation to the next beat.
-func (c *client) drawInVolley(words *sim.Words, chosen choice) sim.Value {
+func (c *client) drawInVolley(words *sim.Words, chosen workplan.Choice) sim.Value {
 	w := c.workload
 	leaders, period := w.config.Leaders(), int64(w.config.Beat)
-	beat := int64(w.now())/period + int64(max(min(c.failures, 8), 1))
+	beat := int64(w.Now())/period + int64(max(min(c.failures, 8), 1))
 	at := beat*period + words.Between(0, int64(volleySpread))
-	together := sim.KeyedWords(w.config.Seed, sim.MakeKey(PurposeOperation, sim.Subject{Epoch: uint64(beat)}))
+	together := sim.KeyedWords(w.config.Seed, sim.MakeKey(workplan.PurposeOperation, sim.Subject{Epoch: uint64(beat)}))
 	reads, busyKey := together.Below(4) == 0, w.busyKeyAt(at)
 	switch unread := w.readAt[busyKey] != leaders.Changes; {
 	case !leaders.Serves && c.failures == 0 && words.Below(2) == 0: // a deposed leader gets entries that cannot commit
-		chosen.role, chosen.key = roleLastLeader, busyKey
+		chosen.Role, chosen.Key = workplan.RoleLastLeader, busyKey
 	case leaders.Loyal && c.id > 1:
-		chosen.role, chosen.key, reads = roleFormerLeader, busyKey, false
-		at = int64(w.now()) + period/2
+		chosen.Role, chosen.Key, reads = workplan.RoleFormerLeader, busyKey, false
+		at = int64(w.Now()) + period/2
 	case !leaders.Serves, unread && words.Below(8) != 0:
-		reads, chosen.role = true, roleLeader
+		reads, chosen.Role = true, workplan.RoleLeader
 		if words.Below(3) != 0 {
-			chosen.key = busyKey
+			chosen.Key = busyKey
 		}
 		if c.failures <= 1 {
-			at = int64(w.now()) + 1
+			at = int64(w.Now()) + 1
 		}
 	case words.Below(16) == 0: // at any server
 	case reads && words.Below(4) == 0:
-		chosen.role, chosen.key = roleFormerLeader, busyKey
+		chosen.Role, chosen.Key = workplan.RoleFormerLeader, busyKey
 	case reads:
-		chosen.role = roleLeader
+		chosen.Role = workplan.RoleLeader
 	default: // it must not wait for the next leader, and cover a loss there
-		chosen.role, chosen.key = roleLastLeader, busyKey
+		chosen.Role, chosen.Key = workplan.RoleLastLeader, busyKey
 	}
-	verb := chosen.verb
-	if read := w.plan.final[0]; reads {
+	verb := chosen.Verb
+	if read := w.Plan.Final[0]; reads {
 		verb = read
 	} else if verb == read && words.Below(4) != 0 {
-		verb = w.plan.firstWrite()
+		verb = w.Plan.FirstWrite()
 	}
-	if w.plan.WritesValues() && w.plan.chooses(c.kind, verb) {
-		chosen.verb = verb
+	if w.Plan.WritesValues() && w.Plan.Chooses(c.kind, verb) {
+		chosen.Verb = verb
 	}
-	return sim.Value{N: chosen.number(), At: at}
+	return sim.Value{N: chosen.Number(), At: at}
 }
 
 // busyKeyAt returns the key that gets the writes. The other keys rest, so that harm to them lasts until a read.
 func (w *Workload) busyKeyAt(at int64) int {
 	words := sim.KnobWords(w.config.Seed, "turns of keys")
-	turn := int64(w.config.Settling) * oneOf[int64](&words, 1, 4, 8)
+	turn := int64(w.config.Settling) * workplan.OneOf[int64](&words, 1, 4, 8)
 	return int(at / turn % int64(w.config.Keys))
 }
 
 // noteVolley takes an answer.
-func (w *Workload) noteVolley(o *operation) {
-	if w.config.Beat == 0 || w.plan.WritesValues() && o.verb != &w.plan.verbs[w.plan.final[0]] {
+func (w *Workload) noteVolley(o *history.Operation) {
+	if w.config.Beat == 0 || w.Plan.WritesValues() && o.Verb != &w.Plan.Verbs[w.Plan.Final[0]] {
 		return
 	}
 	if w.readAt == nil {
 		w.readAt = map[int]int{}
 	}
-	w.readAt[o.key] = w.config.Leaders().Changes
+	w.readAt[o.KeyNumber] = w.config.Leaders().Changes
 }

@@ -1,7 +1,6 @@
 package workload
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +9,8 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/messages"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -30,16 +31,16 @@ func wantPass(t *testing.T, b *bench, o *contract.Outcome) {
 func TestModels(t *testing.T) {
 	for _, model := range []string{"register", "kv", "lock", "log"} {
 		t.Run(model+" accepts errors of all kinds", func(t *testing.T) {
-			b, s := newBench(t, Settings{Model: model, Unjudged: map[string]int{"compact": 1}}), newStore()
-			o := b.play(func(o op) message {
+			b, s := newBench(t, workplan.Settings{Model: model, Unjudged: map[string]int{"compact": 1}}), newStore()
+			o := b.play(func(o messages.Op) messages.Message {
 				switch o.Number % 11 {
 				case 3:
-					return message{Is: "failed"}
+					return messages.Message{Is: "failed"}
 				case 5:
 					s.serve(o)
-					return message{Is: "unknown"}
+					return messages.Message{Is: "unknown"}
 				case 7:
-					return message{Is: "unknown"}
+					return messages.Message{Is: "unknown"}
 				}
 				return s.serve(o)
 			})
@@ -51,7 +52,7 @@ func TestModels(t *testing.T) {
 		})
 		t.Run(model+" finds servers that do not replicate", func(t *testing.T) {
 			stores := map[string]*store{"n1": newStore(), "n2": newStore()}
-			o := newBench(t, Settings{Model: model}).play(func(o op) message { return stores[o.Server].serve(o) })
+			o := newBench(t, workplan.Settings{Model: model}).play(func(o messages.Op) messages.Message { return stores[o.Server].serve(o) })
 			wantViolation(t, o, "LIN/not-linearizable", "has no legal order")
 			if against := o.Violations[0].Against.Operations; against[1].Client == 0 {
 				t.Errorf("the violation names %v", against)
@@ -62,8 +63,8 @@ func TestModels(t *testing.T) {
 
 // The final reads come before the final writes, and ask every server.
 func TestLossAtOneServerShowsInTheFinalReads(t *testing.T) {
-	b, s := newBench(t, Settings{Model: "kv"}, "op c1 t7 = put k1 at n1 after 1s"), newStore()
-	o := b.play(func(o op) message {
+	b, s := newBench(t, workplan.Settings{Model: "kv"}, "op c1 t7 = put k1 at n1 after 1s"), newStore()
+	o := b.play(func(o messages.Op) messages.Message {
 		if o.Final && o.Server == "n2" && o.Name == "get" {
 			return ok(nil)
 		}
@@ -77,10 +78,10 @@ func TestLossAtOneServerShowsInTheFinalReads(t *testing.T) {
 
 // A server that owes no answers may refuse them, but must not give wrong ones.
 func TestServerThatOwesNothingIsAsked(t *testing.T) {
-	for _, answer := range []message{{Is: "failed"}, ok(nil)} {
-		b, s := newBench(t, Settings{Model: "kv"}, "op c1 t7 = put k1 at n1 after 1s"), newStore()
+	for _, answer := range []messages.Message{{Is: "failed"}, ok(nil)} {
+		b, s := newBench(t, workplan.Settings{Model: "kv"}, "op c1 t7 = put k1 at n1 after 1s"), newStore()
 		b.config.Gone = func(id sim.ProcID) bool { return id == 2 }
-		o := b.play(func(o op) message {
+		o := b.play(func(o messages.Op) messages.Message {
 			if o.Final && o.Server == "n2" && o.Name == "get" {
 				return answer
 			}
@@ -95,12 +96,12 @@ func TestServerThatOwesNothingIsAsked(t *testing.T) {
 }
 
 func TestListedOperationsAreTheOnlyOnes(t *testing.T) {
-	b := newBench(t, Settings{Model: "kv"}, "op c2 t4 = put k2 at n1 after 1s", "op c2 t9 = cas k2 at n2 after 700ms", "op c2 t11 = delete k0 at n2 after 1h0m0s")
+	b := newBench(t, workplan.Settings{Model: "kv"}, "op c2 t4 = put k2 at n1 after 1s", "op c2 t9 = cas k2 at n2 after 700ms", "op c2 t11 = delete k0 at n2 after 1h0m0s")
 	wantPass(t, b, b.play(newStore().serve))
 	var got []string
-	for _, o := range b.history[2:] { // after the first reads
+	for _, o := range b.History[2:] { // after the first reads
 		if !o.Final {
-			got = append(got, fmt.Sprint(o.what(), " at ", o.Server, " ", int64(o.began)/1e6))
+			got = append(got, fmt.Sprint(o.What(), " at ", o.Server, " ", int64(o.Began)/1e6))
 		}
 	}
 	if want := []string{"put k2 c2-2 at n1 1020", "cas k2 from c2-2 to c2-3 at n2 1740"}; !slices.Equal(got, want) {
@@ -110,30 +111,30 @@ func TestListedOperationsAreTheOnlyOnes(t *testing.T) {
 
 func TestFailureWithEffect(t *testing.T) {
 	s := newStore()
-	o := newBench(t, Settings{Model: "register"}, "op c1 t0 = write k0 at n1 after 1s").play(func(o op) message {
+	o := newBench(t, workplan.Settings{Model: "register"}, "op c1 t0 = write k0 at n1 after 1s").play(func(o messages.Op) messages.Message {
 		if answer := s.serve(o); o.Name != "write" || o.Final {
 			return answer
 		}
-		return message{Is: "failed"}
+		return messages.Message{Is: "failed"}
 	})
 	wantViolation(t, o, "LIN/dropped-took-effect", "c1#2 write k0 c1-2 -> no effect")
 }
 
 func TestDebts(t *testing.T) {
 	for _, c := range []struct {
-		fails                         func(op) bool
+		fails                         func(messages.Op) bool
 		signature, detail, unanswered string
 	}{
-		{func(op) bool { return true }, "LIVE/no-progress", "no client has had an answer in time", "operation"},
-		{func(o op) bool { return o.Name == "put" }, "LIVE/no-progress", "c1 has no answer to put k1", "put"},
-		{func(o op) bool { return o.Name == "cas" }, "LIVE/no-progress", "has no answer to cas k", ""},
-		{func(o op) bool { return o.Name == "delete" }, "LIVE/no-progress", "has no answer to delete k", ""},
-		{func(o op) bool { return o.Server == "n2" }, "LIVE/no-final-reads", `c1 has no answer to get k0 (for which it was told to ask n2) in time. c1 got only errors`, ""},
+		{func(messages.Op) bool { return true }, "LIVE/no-progress", "no client has had an answer in time", "operation"},
+		{func(o messages.Op) bool { return o.Name == "put" }, "LIVE/no-progress", "c1 has no answer to put k1", "put"},
+		{func(o messages.Op) bool { return o.Name == "cas" }, "LIVE/no-progress", "has no answer to cas k", ""},
+		{func(o messages.Op) bool { return o.Name == "delete" }, "LIVE/no-progress", "has no answer to delete k", ""},
+		{func(o messages.Op) bool { return o.Server == "n2" }, "LIVE/no-final-reads", `c1 has no answer to get k0 (for which it was told to ask n2) in time. c1 got only errors`, ""},
 	} {
 		s := newStore()
-		o := newBench(t, Settings{Model: "kv"}).play(func(o op) message {
+		o := newBench(t, workplan.Settings{Model: "kv"}).play(func(o messages.Op) messages.Message {
 			if c.fails(o) {
-				return message{Is: "failed", Text: "no leader"}
+				return messages.Message{Is: "failed", Text: "no leader"}
 			}
 			return s.serve(o)
 		})
@@ -145,10 +146,10 @@ func TestDebts(t *testing.T) {
 
 func TestOperationsWithOnlyErrors(t *testing.T) {
 	for name, exempt := range map[string]bool{"cas": false, "compact": true} {
-		b, s := newBench(t, Settings{Model: "kv", Unjudged: map[string]int{"compact": 1}}), newStore()
-		wantPass(t, b, b.play(func(o op) message {
+		b, s := newBench(t, workplan.Settings{Model: "kv", Unjudged: map[string]int{"compact": 1}}), newStore()
+		wantPass(t, b, b.play(func(o messages.Op) messages.Message {
 			if o.Name == name && !o.Final {
-				return message{Is: "unknown"}
+				return messages.Message{Is: "unknown"}
 			}
 			return s.serve(o)
 		}))
@@ -160,15 +161,15 @@ func TestOperationsWithOnlyErrors(t *testing.T) {
 
 // Clients that still get their final answers at the deadline accuse no server, unless one of them gets none.
 func TestTooManyFinalReads(t *testing.T) {
-	settings := Settings{Model: "kv", Keys: 1000}
+	settings := workplan.Settings{Model: "kv", Keys: 1000}
 	o := newBench(t, settings).play(newStore().serve)
 	if len(o.Violations) > 0 || !strings.Contains(o.CutOff, "of the 2002 that it needs: raise recovery") {
 		t.Errorf("violations %v, cut off: %q", o.Violations, o.CutOff)
 	}
 	s := newStore()
-	o = newBench(t, settings).play(func(o op) message {
+	o = newBench(t, settings).play(func(o messages.Op) messages.Message {
 		if o.Final && o.Client == "c2" {
-			return message{Is: "failed"}
+			return messages.Message{Is: "failed"}
 		}
 		return s.serve(o)
 	})
@@ -176,27 +177,27 @@ func TestTooManyFinalReads(t *testing.T) {
 }
 
 func TestOwnJudge(t *testing.T) {
-	own := Settings{Model: "own", Operations: map[string]int{"next": 1}}
-	serve := func(o op) message {
+	own := workplan.Settings{Model: "own", Operations: map[string]int{"next": 1}}
+	serve := func(o messages.Op) messages.Message {
 		if o.Number == 2 {
-			return message{Is: "unknown"}
+			return messages.Message{Is: "unknown"}
 		}
 		return ok(o.Number)
 	}
 	b := newBench(t, own)
-	b.judge = func(h []record) message {
+	b.judge = func(h []messages.Record) messages.Message {
 		for _, r := range h {
-			if r.Unknown != (r.Number == 2) || r.Unknown && r.Return < h[len(h)-1].Return || len(h) != len(b.history) {
+			if r.Unknown != (r.Number == 2) || r.Unknown && r.Return < h[len(h)-1].Return || len(h) != len(b.History) {
 				t.Errorf("record %+v of %d", r, len(h))
 			}
 		}
-		return message{Is: "accepted"}
+		return messages.Message{Is: "accepted"}
 	}
 	wantPass(t, b, b.play(serve))
 
 	b = newBench(t, own)
-	b.judge = func(h []record) message {
-		return message{Is: "rejected", Text: "twice", Calls: []int64{h[1].Call, h[0].Call, -1}}
+	b.judge = func(h []messages.Record) messages.Message {
+		return messages.Message{Is: "rejected", Text: "twice", Calls: []int64{h[1].Call, h[0].Call, -1}}
 	}
 	o := b.play(serve)
 	if wantViolation(t, o, "LIN/own-judge", "says: twice: c1#1 next k0 -> 1"); o.Violations[0].Against.Operations[0].Client != 2 {
@@ -204,14 +205,14 @@ func TestOwnJudge(t *testing.T) {
 	}
 
 	b = newBench(t, own)
-	b.judge = func([]record) message { return message{} }
+	b.judge = func([]messages.Record) messages.Message { return messages.Message{} }
 	if o := b.play(serve); o.Judgement.Inconclusive == 0 || len(o.Violations) > 0 {
 		t.Errorf("with a judge that hangs: %+v", o.Judgement)
 	}
 }
 
 func TestAssertionsAndMilestones(t *testing.T) {
-	b := newBench(t, Settings{Model: "kv", Milestones: []string{"Sent a snapshot"}, IgnoredAssertions: []string{"write error"}})
+	b := newBench(t, workplan.Settings{Model: "kv", Milestones: []string{"Sent a snapshot"}, IgnoredAssertions: []string{"write error"}})
 	b.config.Assertions = []string{"holds", "in the source"}
 	sdk := b.Open(2, antithesisPath)
 	for _, a := range []struct {
@@ -227,8 +228,8 @@ func TestAssertionsAndMilestones(t *testing.T) {
 			a.message, a.kind, a.hit, a.condition))
 	}
 	d := b.Open(3, clientPath)
-	b.send(d, message{Is: "assertion", Name: "Terms rise.", Text: "3 after 4"})
-	b.send(d, message{Is: "milestone", Name: "Sent a snapshot"})
+	b.send(d, messages.Message{Is: "assertion", Name: "Terms rise.", Text: "3 after 4"})
+	b.send(d, messages.Message{Is: "milestone", Name: "Sent a snapshot"})
 	o := b.outcome()
 	wantViolation(t, o, "CRASH/assertion-wal-truncate-lost-commits", `n2 fails the assertion "WAL truncate lost commits": AlwaysOrUnreachable at raft.go:7, {"index":3}`)
 	var got []string
@@ -253,7 +254,7 @@ func TestAssertionsAndMilestones(t *testing.T) {
 func TestNamesCountWhole(t *testing.T) {
 	const twelve = "after a restart the state of a member has all that is"
 	names := []string{twelve, twelve + " in its log", twelve + " in its snapshot", "任期不会倒退", "日志没有空洞", "term <= index", "term >= index", strings.Repeat("x", 300) + "!", strings.Repeat("x", 300) + "?"}
-	b := newBench(t, Settings{Model: "kv"})
+	b := newBench(t, workplan.Settings{Model: "kv"})
 	for _, name := range names {
 		checkOf[*assertionCheck](b.checks).assertion(1, name, "")
 		b.Own.reject(name, "", nil)
@@ -271,11 +272,11 @@ func TestNamesCountWhole(t *testing.T) {
 
 // An operation that gets only errors, or that no model judges, excuses no wrong answer of another one.
 func TestWrongAnswerBesideAnExcusedOperation(t *testing.T) {
-	b, s := newBench(t, Settings{Model: "kv", Unjudged: map[string]int{"compact": 1}}), newStore()
-	o := b.play(func(o op) message {
+	b, s := newBench(t, workplan.Settings{Model: "kv", Unjudged: map[string]int{"compact": 1}}), newStore()
+	o := b.play(func(o messages.Op) messages.Message {
 		switch {
 		case o.Name == "compact":
-			return message{Is: "unknown"}
+			return messages.Message{Is: "unknown"}
 		case o.Name == "get" && o.Final:
 			return ok("")
 		}
@@ -287,78 +288,83 @@ func TestWrongAnswerBesideAnExcusedOperation(t *testing.T) {
 }
 
 func TestMisuseIsNoViolation(t *testing.T) {
-	run := message{Is: "run", Operations: []string{"read", "write", "cas"}}
+	run := messages.Message{Is: "run", Operations: []string{"read", "write", "cas"}}
 	c1 := stage.ClientBase + 1
 	for want, misuse := range map[string]func(b *bench){
 		"n1 calls simclient.Run, but only a client may": func(b *bench) { b.send(b.Open(1, clientPath), run) },
 		"c1 calls simclient.Run twice":                  func(b *bench) { d := b.Open(c1, clientPath); b.send(d, run); b.send(d, run) },
-		"c1 has no function for the operation cas":      func(b *bench) { b.send(b.Open(c1, clientPath), message{Is: "run"}) },
+		"c1 has no function for the operation cas":      func(b *bench) { b.send(b.Open(c1, clientPath), messages.Message{Is: "run"}) },
 		"c1 has not called simclient.Run":               func(b *bench) { b.Overdue("in time") },
-		"c1 has not returned from read k0":              func(b *bench) { b.play(func(op) message { return message{} }) },
-		"c1 answers read with 17, but the model":        func(b *bench) { b.play(func(op) message { return ok(17) }) },
-		"answers cas with null, but the model":          func(b *bench) { b.play(func(op) message { return ok(nil) }) },
+		"c1 has not returned from read k0":              func(b *bench) { b.play(func(messages.Op) messages.Message { return messages.Message{} }) },
+		"c1 answers read with 17, but the model":        func(b *bench) { b.play(func(messages.Op) messages.Message { return ok(17) }) },
+		"answers cas with null, but the model":          func(b *bench) { b.play(func(messages.Op) messages.Message { return ok(nil) }) },
 		"out of turn":                                   func(b *bench) { b.send(b.Open(c1, clientPath), ok(1)) },
 		"writes `hello` to /dev/raftsim":                func(b *bench) { b.Open(c1, clientPath).Write([]byte("hello\n")) },
 		"another release":                               func(b *bench) { b.Open(c1, clientPath).Write([]byte(`{"Version":3}` + "\n")) },
 		"more than 8 MiB":                               func(b *bench) { b.Open(c1, clientPath).Write(make([]byte, maxLine+1)) },
 		"c2 has a Judge, but only that of c1": func(b *bench) {
-			b.send(b.Open(c1+1, clientPath), message{Is: "run", Operations: run.Operations, Judge: true})
+			b.send(b.Open(c1+1, clientPath), messages.Message{Is: "run", Operations: run.Operations, Judge: true})
 			b.send(b.Open(c1, clientPath), run)
 		},
 		"c1 has no Judge": func(b *bench) {
-			b.plan.model = ownModel
+			b.Plan.Model = workplan.OwnModel
 			b.send(b.Open(c1, clientPath), run)
 		},
 	} {
-		b := newBench(t, Settings{Model: "register"})
+		b := newBench(t, workplan.Settings{Model: "register"})
 		if misuse(b); !strings.Contains(fmt.Sprint(b.Mistake()), want) || b.run.Findings.Total() > 0 {
 			t.Errorf("mistake %v, violations %v; want %q", b.Mistake(), b.run.Findings.All(), want)
 		}
 	}
 }
 
-func TestWrongSettings(t *testing.T) {
-	one := func(name string) map[string]int { return map[string]int{name: 1} }
-	for want, s := range map[string]Settings{
-		"workload.model must be register":            {},
-		"workload.reads must be linearizable":        {Model: "kv", Reads: "old"},
-		"workload.reads is only for the models":      {Model: "lock", Reads: "stale"},
-		"workload.reads is only":                     {Model: "own", Reads: "linearizable", Operations: one("a")},
-		"workload.keys must be 1":                    {Model: "register", Keys: 2},
-		"workload.keys must be from 1":               {Model: "kv", Keys: -1},
-		"workload.pause must be":                     {Model: "kv", Pause: 100},
-		"workload.timeout must be":                   {Model: "kv", Timeout: 5},
-		"workload.operations has set, but the model": {Model: "kv", Operations: one("set")},
-		"workload.operations lacks put":              {Model: "kv", Operations: one("get")},
-		"workload.operations must name":              {Model: "own"},
-		`workload.operations has "a b"`:              {Model: "own", Operations: one("a b")},
-		"workload.operations gives get the weight 0": {Model: "kv", Operations: map[string]int{"get": 0}},
-		"workload.unjudged has put":                  {Model: "kv", Unjudged: one("put")},
-		"workload.final is only":                     {Model: "kv", Final: []string{"get"}},
-		"workload.final has b":                       {Model: "own", Operations: one("a"), Final: []string{"b"}},
-		`workload.milestones has "A"`:                {Model: "kv", Milestones: []string{"a", "A"}},
-	} {
-		if _, err := s.Plan(); !errors.As(err, new(*SettingError)) || !strings.HasPrefix(err.Error(), want) {
-			t.Errorf("got %v, want %s", err, want)
-		}
-	}
-}
-
 func TestOperationsInSeedFiles(t *testing.T) {
-	b := newBench(t, Settings{Model: "kv"})
+	b := newBench(t, workplan.Settings{Model: "kv"})
 	b.play(newStore().serve)
 	v, recorded := b.run.Vocabulary, b.run.Fates.Recorded()
 	if len(recorded) < 50 {
 		t.Fatalf("%d operations are recorded", len(recorded))
 	}
 	for _, d := range recorded {
-		if again, err := v.ParseLine(v.Line(d)); err != nil || again != d || b.plan.CheckDisturbance(d, b.config.Servers, 3) != nil {
+		if again, err := v.ParseLine(v.Line(d)); err != nil || again != d || b.Plan.CheckDisturbance(d, b.config.Servers, 3) != nil {
 			t.Errorf("%s: %v", v.Line(d), err)
 		}
 	}
 	for _, line := range []string{"op c1 t0 = set k0 at n1 after 1s", "op c1 t0 = get k3 at n1 after 1s", "op c1 t0 = get k0 at n3 after 1s", "op n1 t0 = get k0 at n1 after 1s", "op c1 t0 = get k0 at n1 after -1s"} {
-		if d, err := v.ParseLine(line); err == nil && b.plan.CheckDisturbance(d, []sim.ProcID{1, 2}, 3) == nil {
+		if d, err := v.ParseLine(line); err == nil && b.Plan.CheckDisturbance(d, []sim.ProcID{1, 2}, 3) == nil {
 			t.Errorf("%s is accepted", line)
+		}
+	}
+}
+
+func TestEachMilestoneHasACounter(t *testing.T) {
+	b := newBench(t, workplan.Settings{Model: "kv", Milestones: []string{"listed"}})
+	d := b.Open(3, clientPath)
+	for _, name := range []string{"Listed", "other", "other"} {
+		b.send(d, messages.Message{Is: "milestone", Name: name})
+	}
+	for i := range mostAssertions + 1 {
+		b.send(d, messages.Message{Is: "milestone", Name: strings.Repeat("x", 1+i%40) + " " + strings.Repeat("y", 1+i/40)})
+	}
+	counts, sum := map[string]uint64{}, uint64(0)
+	for _, c := range b.outcome().Own {
+		counts[c.Name] = c.Count
+		if strings.HasSuffix(c.Group, "milestones") {
+			sum += c.Count
+		}
+	}
+	if counts["milestone_listed"] != 1 || counts["milestone other"] != 2 || sum != counts["milestones"] {
+		t.Errorf("%d of %d are counted by name; other: %d", sum, counts["milestones"], counts["milestone other"])
+	}
+}
+
+func TestStandstillWithoutFaultsHasAMark(t *testing.T) {
+	for want, struck := range map[string][]string{"LIVE/no-progress: without faults": nil, "LIVE/no-progress": {"kill"}} {
+		w := newBench(t, workplan.Settings{Model: "kv"})
+		w.config.Faults = func() []string { return struck }
+		v := w.inOrder([]checker.Violation{{Property: checker.Liveness, Rule: "no-progress"}}, nil)[0]
+		if v.Identity() != want || !v.HasIdentity("LIVE/no-progress") {
+			t.Errorf("after %v: %+v", struck, v)
 		}
 	}
 }

@@ -7,6 +7,8 @@ package workload
 import (
 	"slices"
 
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/workplan"
 	"raftsim/sim"
 )
 
@@ -21,26 +23,23 @@ type onceKey struct {
 func (w *Workload) planOnceKeys() {
 	const oneKeyOdds = 4 // one run in so many gives its only key for it
 	c, words := &w.config, sim.KnobWords(w.config.Seed, "written once")
-	count := min(c.Keys-1, oneOf(&words, 0, 1, 1, 2, 2))
-	general := !slices.ContainsFunc(w.clients, func(c client) bool { return c.kind.only != nil })
-	if c.Keys == 1 && w.plan.weak() && general && c.Progress == nil && words.Below(oneKeyOdds) == 0 {
+	count := min(c.Keys-1, workplan.OneOf(&words, 0, 1, 1, 2, 2))
+	general := !slices.ContainsFunc(w.clients, func(c client) bool { return c.kind.Only != nil })
+	if c.Keys == 1 && w.Plan.Weak() && general && c.Progress == nil && words.Below(oneKeyOdds) == 0 {
 		count = 1
 	}
-	keysRest := c.Beat > 0 && !w.plan.weak()
-	if !w.plan.WritesValues() || c.Control || keysRest {
+	keysRest := c.Beat > 0 && !w.Plan.Weak()
+	if !w.Plan.WritesValues() || c.Control || keysRest {
 		count = 0
 	}
-	if w.plan.hasTransactions() {
-		count = min(count, w.transactionKeys()-w.plan.fewestKeys())
+	if w.Plan.HasTransactions() {
+		count = min(count, w.TransactionKeys()-w.Plan.FewestKeys())
 	}
 	w.once = make([]onceKey, count)
 	if count > 1 {
 		w.once[1].due = sim.Time(words.Between(0, int64(c.Window)*3/4))
 	}
 }
-
-// WritesValues reports whether the model is a built-in one whose reads return the written values.
-func (p *Plan) WritesValues() bool { return p.model != ownModel && p.model != lockModel }
 
 // busyKeys returns the number of the other keys, which come first.
 func (run *runState) busyKeys() int { return run.config.Keys - len(run.once) }
@@ -50,32 +49,32 @@ func (c *client) drawOnce() (v sim.Value, has bool) {
 	w := c.workload
 	for i := range w.once {
 		k := &w.once[i]
-		if k.written || c.kind.only != nil || k.writer != nil && k.writer != c || k.due > 0 && w.now()-k.due < w.config.FormedAt() {
+		if k.written || c.kind.Only != nil || k.writer != nil && k.writer != c || k.due > 0 && w.Now()-k.due < w.config.FormedAt() {
 			continue
 		}
 		k.writer = c
-		return c.repeated(w.plan.firstWrite(), w.busyKeys()+i, c.servers), true
+		return c.repeated(w.Plan.FirstWrite(), w.busyKeys()+i, c.servers), true
 	}
 	return v, false
 }
 
 // noteOnce takes an answer.
-func (w *Workload) noteOnce(o *operation) {
-	if at := o.key - w.busyKeys(); at >= 0 && at < len(w.once) && o.written() != "" {
+func (w *Workload) noteOnce(o *history.Operation) {
+	if at := o.KeyNumber - w.busyKeys(); at >= 0 && at < len(w.once) && o.Written() != "" {
 		w.once[at].written = true
 	}
 }
 
 // sparingOnceKeys moves a drawn write to a busy key. Without one, it becomes a read.
 func (w *Workload) sparingOnceKeys(v sim.Value) sim.Value {
-	chosen := choiceOf(v.N)
-	switch does := w.plan.verbs[chosen.verb].does; {
-	case chosen.key < w.busyKeys(), does == unjudged, does == reads, does == readsLog:
+	chosen := workplan.ChoiceOf(v.N)
+	switch does := w.Plan.Verbs[chosen.Verb].Does; {
+	case chosen.Key < w.busyKeys(), does == workplan.Unjudged, does == workplan.Reads, does == workplan.ReadsLog:
 	case w.busyKeys() == 0:
-		chosen.verb = w.plan.final[0]
+		chosen.Verb = w.Plan.Final[0]
 	default:
-		chosen.key %= w.busyKeys()
+		chosen.Key %= w.busyKeys()
 	}
-	v.N = chosen.number()
+	v.N = chosen.Number()
 	return v
 }
