@@ -124,8 +124,11 @@ var bareCall = regexp.MustCompile(`^: \w+\.Fail(Now)?\(\)`)
 // testBecame knows the marks of 42a42530, which had no package, and often lacked the words of the message.
 func testBecame(rule, old, today string) bool {
 	rest, hasStart := strings.CutPrefix(today, old)
-	if isOnlyTest := !strings.Contains(old, ": "); isOnlyTest && rule == ruleFailed {
+	switch isOnlyTest := !strings.Contains(old, ": "); {
+	case isOnlyTest && rule == ruleFailed:
 		return hasStart && (bareCall.MatchString(rest) || strings.HasPrefix(rest, ", in "))
+	case isOnlyTest: // the top-level test named each hang of its subtests
+		return hasStart && hasAnyPrefix(rest, ": ", "/")
 	}
 	return hasStart && hasAnyPrefix(rest, ", in ", ": ", " #")
 }

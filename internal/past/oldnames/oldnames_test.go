@@ -60,6 +60,7 @@ func TestOldNames(t *testing.T) {
 		{failed + "TestA", failed + "TestA: t.Error(err): no leader, in mine", guessed},
 		{failed + "TestA", failed + "TestAB: t.Fail(), in mine", other},
 		{failed + "TestSuite: suite.go, in mine", "TEST/panicked: TestSuite/a: panic: no log, in mine.f", guessed},
+		{"TEST/stuck: TestA", "TEST/stuck: TestA/b: does not end, in mine", translated},
 		{"TEST/stuck: TestA", "TEST/stuck: TestA: does not end, in mine", translated},
 	} {
 		v, got := violation(c.today), other
