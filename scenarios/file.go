@@ -1,18 +1,17 @@
 package scenarios
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 
-	"github.com/BurntSushi/toml"
 	"golang.org/x/tools/txtar"
 
 	"raftsim/internal/past/versions"
 	"raftsim/internal/run/seedflags"
+	"raftsim/internal/run/tomlfile"
 	"raftsim/sim"
 )
 
@@ -171,7 +170,7 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 	for _, m := range c.Masks {
 		cf.Masks = append(cf.Masks, string(v.AppendMask(nil, m)))
 	}
-	head, err := marshal(cf)
+	head, err := tomlfile.Encode(cf)
 	if err != nil {
 		return nil, err
 	}
@@ -188,7 +187,7 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 	}
 	sections := []txtar.File{{Name: sectionCase, Data: head}, {Name: sectionOverrides, Data: overrides}}
 	if f.Expect.Verdict != Unstated {
-		expect, err := marshal(expectFile{
+		expect, err := tomlfile.Encode(expectFile{
 			Verdict: f.Expect.Verdict.String(), Signature: sim.Printable(f.Expect.Signature),
 			Digest: FormatDigest(f.Expect.Digest), Steps: int64(f.Expect.Steps), Program: f.Expect.Program,
 		})
@@ -385,13 +384,13 @@ func (p *fileParser) parseCase(cat *Catalogue) (*Case, error) {
 // versionOf returns the version in a case.toml, or 0 if it has none. ok is false if decoding will
 // report an error.
 func versionOf(text string) (version int64, ok bool) {
-	tree, meta, err := parseTOML(text)
+	doc, err := parseTOML(text)
 	if err != nil {
 		return 0, false
 	}
-	for _, key := range meta.Keys() {
-		if foldKey(key.String()) == "version" {
-			version, ok = valueAt(tree, key, false).(int64)
+	for key, value := range doc.All() {
+		if tomlfile.Fold(key) == "version" {
+			version, ok = value.(int64)
 			return version, ok
 		}
 	}
@@ -473,14 +472,4 @@ func (p *fileParser) parseExpect() (e Expect, err error) {
 	return e, nil
 }
 
-func marshal(v any) ([]byte, error) {
-	var b bytes.Buffer
-	enc := toml.NewEncoder(&b)
-	enc.Indent = ""
-	if err := enc.Encode(v); err != nil {
-		return nil, fmt.Errorf("scenarios: marshal: %w", err)
-	}
-	return b.Bytes(), nil
-}
-
-func marshalOptions(o Options) ([]byte, error) { return marshal(o) }
+func marshalOptions(o Options) ([]byte, error) { return tomlfile.Encode(o) }

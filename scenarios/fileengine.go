@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftsim/internal/run/seedflags"
+	"raftsim/internal/run/tomlfile"
 )
 
 // engineOf returns what runs with a value of workload.application, and the command for its files. They are ""
@@ -35,7 +36,7 @@ func (p *fileParser) checkEngine(cat *Catalogue, application string) error {
 		return &seedflags.NeedsCluster{Err: p.fail(line, "the file is for %s: use %s", servers, command)}
 	case servers != "":
 		return p.fail(line, "the file is for %s: use %s", servers, command)
-	case hosted != "" && runs(Builtin()) && slices.ContainsFunc(keyLines(p.text[sectionCase]), func(l keyLine) bool { return l.key == "workload.application" }):
+	case hosted != "" && runs(Builtin()) && tomlfile.KeysOf(p.text[sectionCase]).Lines("workload.application", tomlfile.Value) != nil:
 		return p.fail(line, "the file is for the built-in application %q: use simrun without --cluster", application)
 	}
 	return nil

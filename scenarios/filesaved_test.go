@@ -173,7 +173,7 @@ func TestNumbersBeyond32Bits(t *testing.T) {
 		} `toml:"table"`
 	}
 	const want = "table.Bytes: 4294967297 is more than this 32-bit program can hold: use at most 2147483647, or a 64-bit program"
-	if err := decodeTOML("[table]\nBytes = 4294967297\nsteps = 4294967297\n", &into); err == nil || err.problem != want {
+	if err := decodeTOML("[table]\nBytes = 4294967297\nsteps = 4294967297\n", &into); err == nil || err.Problem != want {
 		t.Errorf("%v, want %s", err, want)
 	}
 	if err := decodeTOML("[table]\nbytes = 2147483647\nSteps = 4611686018427387904\n", &into); err != nil || into.Table.Steps != 1<<62 {

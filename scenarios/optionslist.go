@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/run/fieldtags"
+	"raftsim/internal/run/tomlfile"
 )
 
 // Option is one option: its key, its default as TOML, and its documentation.
@@ -52,7 +53,7 @@ func optionValue(o Options, key string) string {
 	if value == nil {
 		return ""
 	}
-	text, err := marshal(struct{ V any }{value})
+	text, err := tomlfile.Encode(struct{ V any }{value})
 	if err != nil {
 		panic(fmt.Sprintf("scenarios: option %s does not marshal: %v", key, err))
 	}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"raftsim/internal/run/tomlfile"
 )
 
 // Set changes one option by its TOML name, in upper or lower case: "cluster.nodes=5",
@@ -41,9 +43,9 @@ func (o *Options) Set(assignment string) error {
 		}
 		if i == 0 || syntax || !strings.HasPrefix(problem, known+": must be ") {
 			// Report the error of the unquoted text if it is a value of another type.
-			problem, syntax = err.problem, err.syntax
+			problem, syntax = err.Problem, err.Kind == tomlfile.Syntax
 		}
-		if err.number {
+		if err.Kind == tomlfile.WrongNumber {
 			break
 		}
 	}

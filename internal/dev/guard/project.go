@@ -20,14 +20,15 @@ func Project() (patterns []string, rules Rules) {
 			"raft/client":                   {"crypto/rand"},        // for a start without Config.FirstNumber; the simulator always sets that
 			"internal/cores/world":          {porcupine},
 			"internal/run/savedtext":        {"golang.org/x/text/encoding/unicode", "golang.org/x/text/transform"},
+			"internal/run/tomlfile":         {"github.com/BurntSushi/toml"},
 			"scenarios/workload":            {porcupine},
 			"internal/crash/panicstack":     {"runtime/debug"}, // the stack of a caught panic, for people only
 			"internal/run/fieldtags":        {"reflect"},       // of types, whose fields have an order
 			"internal/check/wronganswer":    {"reflect"},       // of answers; it reads no map
 			"internal/engine/linux/files":   {"path"},
 			"internal/engine/linux/sockets": {"net/netip"},
-			"internal/engine/linux/system":  {"net/netip", "path", "testing/fstest"},                                                                                    // it lists the names of its map in order
-			"scenarios":                     {porcupine, "golang.org/x/tools/txtar", "github.com/BurntSushi/toml", "embed", "runtime", "raftsim/internal/run/corename"}, // for comments in seed files
+			"internal/engine/linux/system":  {"net/netip", "path", "testing/fstest"},                                                      // it lists the names of its map in order
+			"scenarios":                     {porcupine, "golang.org/x/tools/txtar", "embed", "runtime", "raftsim/internal/run/corename"}, // for comments in seed files
 		},
 		SingleFileImports: map[string]string{noiseGenerator: "sim/noise.go"},
 		Layers:            map[string][]string{},
@@ -115,7 +116,7 @@ var table = []room{
 	{name: "checker", floor: 0, deterministic: true, imports: []string{"internal/crash/fingerprint", "internal/run/kind", "internal/check/wronganswer"}},
 	{name: "internal/check/wronganswer internal/check/evidence internal/check/watches internal/check/positions internal/check/txn", floor: 0, deterministic: true},
 	{name: "internal/run/corename internal/check/fisher internal/report/wrap", floor: 0},
-	{name: "internal/run/fieldtags internal/run/kind internal/run/savedtext internal/run/seedflags", floor: 0, deterministic: true},
+	{name: "internal/run/fieldtags internal/run/kind internal/run/savedtext internal/run/tomlfile internal/run/seedflags", floor: 0, deterministic: true},
 	{name: "internal/crash/fingerprint internal/crash/panicstack", floor: 0, deterministic: true},
 
 	{name: "raft", floor: 1, deterministic: true, imports: []string{"raft/quorum"}},

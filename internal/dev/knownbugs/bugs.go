@@ -9,8 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/BurntSushi/toml"
-
+	"raftsim/internal/run/tomlfile"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 )
@@ -72,39 +71,30 @@ func (s *system) readBugs() error {
 		Bug     []*bug
 		Defect  []*defect
 	}
-	meta, err := toml.Decode(text, &file)
-	if err != nil {
-		return fmt.Errorf("%s: %w", name, err)
+	keys, mistake := tomlfile.Decode(text, &file)
+	if mistake != nil {
+		if mistake.Kind == tomlfile.UnknownKey {
+			mistake.Problem = fmt.Sprintf("the key %s is unknown: go doc ./internal/dev/knownbugs lists the keys", mistake.Key)
+		}
+		return &scenarios.FileError{File: name, Line: mistake.Line, Problem: mistake.Problem}
 	}
-	// wrong returns an error for the line of the nth match.
-	wrong := func(expression string, n int, problem string) error {
+	// wrong returns an error for the nth of some listed tables.
+	wrong := func(table string, n int, problem string) error {
 		e := &scenarios.FileError{File: name, Problem: problem}
-		if at := regexp.MustCompile(`(?mi)^[ \t]*`+expression).FindAllStringIndex(text, -1); n < len(at) {
-			e.Line = 1 + strings.Count(text[:at[n][0]], "\n")
+		if lines := keys.Lines(table, tomlfile.ListedTable); n < len(lines) {
+			e.Line = lines[n]
 		}
 		return e
 	}
-	if keys := meta.Undecoded(); len(keys) > 0 {
-		// The same word may be a right key in an earlier table.
-		word, earlier := keys[0][len(keys[0])-1], 0
-		for _, key := range meta.Keys() {
-			if slices.Equal(key, keys[0]) {
-				break
-			} else if strings.EqualFold(key[len(key)-1], word) {
-				earlier++
-			}
-		}
-		return wrong(`(\[[\[\w. ]*)?\b`+regexp.QuoteMeta(word)+`\s*[=\]]`, earlier, fmt.Sprintf("the key %s is unknown: go doc ./internal/dev/knownbugs lists the keys", keys[0]))
-	}
 	for i, b := range file.Bug {
 		if problem := s.problemOf(b); problem != "" {
-			return wrong(`\[\[\s*bug\s*\]\]`, i, problem)
+			return wrong("bug", i, problem)
 		}
 		s.bugs = append(s.bugs, b)
 	}
 	for i, d := range file.Defect {
 		if problem := s.problemOfDefect(d); problem != "" {
-			return wrong(`\[\[\s*defect\s*\]\]`, i, problem)
+			return wrong("defect", i, problem)
 		}
 	}
 	s.release, s.defects = cmp.Or(file.Release, s.release), file.Defect

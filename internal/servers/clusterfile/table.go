@@ -2,25 +2,23 @@ package clusterfile
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/BurntSushi/toml"
-
+	"raftsim/internal/run/tomlfile"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
 // document is a file of TOML that is being read. It keeps the first mistake.
 type document struct {
-	name  string
-	lines []string
-	err   error
+	name   string
+	lines  []string
+	places tomlfile.Keys
+	err    error
 
 	withoutSource bool // see ParseWithoutSource
 }
@@ -42,7 +40,7 @@ const (
 
 // parseTables returns the table of a whole file.
 func parseTables(name string, data []byte) (table, error) {
-	tooLarge := &scenarios.FileError{File: name, Problem: fmt.Sprintf("the file is too large for a cluster.toml: it may have %d bytes and %d nested tables", maxFileBytes, maxNesting)}
+	tooLarge := &scenarios.FileError{File: name, Problem: fmt.Sprintf("the file is too large for a cluster.toml: it may have %d bytes", maxFileBytes)}
 	if len(data) > maxEncodedBytes {
 		return table{}, tooLarge
 	}
@@ -51,27 +49,16 @@ func parseTables(name string, data []byte) (table, error) {
 		return table{}, err
 	}
 	t := table{document: &document{name: name, lines: strings.Split(text, "\n")}, line: 1}
-	if len(text) > maxFileBytes || strings.Count(text, "{")-strings.Count(text, "}") > maxNesting || strings.Contains(text, strings.Repeat("[", maxNesting)) {
+	if len(text) > maxFileBytes {
 		return t, tooLarge
 	}
-	var syntax toml.ParseError
-	if _, err := toml.Decode(text, &t.values); errors.As(err, &syntax) {
-		line := min(max(syntax.Position.Line, 1), len(t.lines))
-		t.failAt(line, "%s%s", syntax.Message, syntaxHint(t.lines[line-1]))
-	} else if err != nil {
-		t.failAt(0, "%v", err)
+	doc, wrong := tomlfile.Parse(text, tomlfile.Limits{Depth: maxNesting})
+	if wrong != nil {
+		t.failAt(wrong.Line, "%s%s", wrong.Problem, tomlfile.Hint(t.lines[wrong.Line-1], ` (a line looks like key = "text", key = 3 or key = ["a", "b"])`))
+		return t, t.err
 	}
-	return t, t.err
-}
-
-func syntaxHint(line string) string {
-	switch {
-	case strings.HasPrefix(strings.TrimSpace(line), "//"):
-		return " (a comment begins with #)"
-	case strings.ContainsAny(line, "\u201c\u201d\u201e\u2018\u2019"):
-		return ` (write straight quotes, "like these")`
-	}
-	return ` (a line looks like key = "text", key = 3 or key = ["a", "b"])`
+	t.values, t.places = doc.Values, doc.Keys
+	return t, nil
 }
 
 func (d *document) failAt(line int, format string, args ...any) {
@@ -93,11 +80,7 @@ func (t table) lineOf(key string) int {
 	if !t.has(key) {
 		return t.line
 	}
-	before := `(^\s*|[{,]\s*|^[\s\[]*[\w-]+\.)`
-	if t.path == "" {
-		before = `^[\s\[]*`
-	}
-	return t.find(t.line, regexp.MustCompile(`(?i)`+before+`["']?`+regexp.QuoteMeta(key)+`["']?\s*[=.\]]`).MatchString)
+	return cmp.Or(t.places.Line(t.path+key, t.line), t.line)
 }
 
 // find returns the first line from a line on that matches and is not a comment, or that line itself.
@@ -237,9 +220,11 @@ func (t table) tables(key string) (all []table) {
 	if _, single := t.value(key).(map[string]any); single {
 		return []table{t.table(key)}
 	}
-	head, line := regexp.MustCompile(`(?i)^\s*\[\[\s*`+key+`\s*\]\]`), 0
-	for _, values := range typed[[]map[string]any](t, key, nil, "tables that begin with a line [["+key+"]]") {
-		line = t.find(line+1, head.MatchString)
+	heads, line := t.places.Lines(t.path+key, tomlfile.ListedTable), t.line
+	for i, values := range typed[[]map[string]any](t, key, nil, "tables that begin with a line [["+key+"]]") {
+		if i < len(heads) {
+			line = heads[i]
+		}
 		all = append(all, table{t.document, key + ".", line, values})
 	}
 	return all

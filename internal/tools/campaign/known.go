@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -14,11 +15,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/BurntSushi/toml"
-
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/past/oldnames"
+	"raftsim/internal/run/tomlfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
@@ -211,25 +211,22 @@ func (k *Known) Parse(cat *scenarios.Catalogue, name string, data []byte) error 
 	var file struct {
 		Known []map[string]any `toml:"known"`
 	}
-	if single := linesOfTables(text, "[known]"); len(single) > 0 {
+	if single := tomlfile.KeysOf(text).Lines("known", tomlfile.Table); len(single) > 0 {
 		return fail(single[0], "[known]: an entry begins with two brackets, [[known]]")
 	}
-	meta, err := toml.Decode(text, &file)
-	if err != nil {
-		if pe, ok := errors.AsType[toml.ParseError](err); ok {
-			line := strings.Split(text+"\n", "\n")[max(pe.Position.Line, 1)-1]
-			if key, value, _ := strings.Cut(line, "="); strings.EqualFold(strings.TrimSpace(key), "expires") {
-				value, _, _ = strings.Cut(value, "#")
-				return fail(pe.Position.Line, "expires = %s: %s", strings.TrimSpace(value), mustBeDate)
-			}
-			return fail(pe.Position.Line, "%s: write lines like rule = \"LIVE/no-leader\" or expires = 2027-03-31", pe.Message)
-		}
-		return fail(0, "%s", strings.TrimPrefix(err.Error(), "toml: "))
+	keys, wrong := tomlfile.Decode(text, &file)
+	switch {
+	case wrong == nil:
+	case wrong.Kind != tomlfile.Syntax:
+		return fail(wrong.Line, "%s: an entry begins with [[known]]", wrong.Problem)
+	case strings.EqualFold(wrong.Key, "known.expires"):
+		_, value, _ := strings.Cut(strings.Split(text, "\n")[wrong.Line-1], "=")
+		value, _, _ = strings.Cut(value, "#")
+		return fail(wrong.Line, "expires = %s: %s", strings.TrimSpace(value), mustBeDate)
+	default:
+		return fail(wrong.Line, "%s: write lines like rule = \"LIVE/no-leader\" or expires = 2027-03-31", wrong.Problem)
 	}
-	if unknown := meta.Undecoded(); len(unknown) > 0 {
-		return fail(lineOfKey(text, unknown[0][0]), "unknown key %q: an entry begins with [[known]]", unknown[0])
-	}
-	lines := linesOfTables(text, "[[known]]")
+	lines := keys.Lines("known", tomlfile.ListedTable)
 	for i, table := range file.Known {
 		at := 0
 		if i < len(lines) {
@@ -237,7 +234,7 @@ func (k *Known) Parse(cat *scenarios.Catalogue, name string, data []byte) error 
 		}
 		entry, key, err := knownEntry(cat, table)
 		if err != nil {
-			return fail(lineInTable(text, at, key), "%v", err)
+			return fail(cmp.Or(keys.Line("known."+key, at), at), "%v", err)
 		}
 		entry.Place = fmt.Sprintf("%s:%d", name, at)
 		k.entries = append(k.entries, entry)
@@ -247,18 +244,6 @@ func (k *Known) Parse(cat *scenarios.Catalogue, name string, data []byte) error 
 
 // mustBeDate is the end of errors about an invalid date.
 const mustBeDate = "must be a date like 2027-03-31"
-
-// lineInTable returns the line of a key in the table that begins at line at. If the table does not
-// have the key, it returns at.
-func lineInTable(text string, at int, key string) int {
-	lines := strings.Split(text, "\n")
-	for i := at; at > 0 && key != "" && i < len(lines) && !strings.HasPrefix(strings.TrimSpace(lines[i]), "["); i++ {
-		if name, _, ok := strings.Cut(lines[i], "="); ok && strings.Trim(name, " \t\"'") == key {
-			return i + 1
-		}
-	}
-	return at
-}
 
 // knownEntry converts one table of a file. If it fails, key is the invalid key, or "" if the error
 // is about the whole entry.
@@ -438,27 +423,6 @@ func didYouMean(key string) string {
 		return fmt.Sprintf(" (did you mean %q?)", near)
 	}
 	return ""
-}
-
-// linesOfTables returns the lines, from 1, that begin a table with this head.
-func linesOfTables(text, head string) (lines []int) {
-	for i, line := range strings.Split(text, "\n") {
-		line, _, _ = strings.Cut(line, "#")
-		if strings.Join(strings.Fields(line), "") == head {
-			lines = append(lines, i+1)
-		}
-	}
-	return lines
-}
-
-// lineOfKey returns the first line, from 1, that sets a key or begins a table with this name, or 0.
-func lineOfKey(text, key string) int {
-	for i, line := range strings.Split(text, "\n") {
-		if rest, ok := strings.CutPrefix(strings.TrimLeft(line, " \t["), key); ok && strings.Trim(rest[:min(1, len(rest))], " \t=].") == "" {
-			return i + 1
-		}
-	}
-	return 0
 }
 
 // Matches reports whether the entry applies to a violation in a run of a scenario. It ignores the

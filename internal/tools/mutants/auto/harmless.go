@@ -10,8 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/BurntSushi/toml"
-
+	"raftsim/internal/run/tomlfile"
 	"raftsim/internal/tools/mutants/derive"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -112,21 +111,11 @@ func readHarmless(file string) (harmlessList, error) {
 	var list struct {
 		Harmless harmlessList `toml:"harmless"`
 	}
-	meta, err := toml.Decode(string(text), &list)
-	if pe := (toml.ParseError{}); errors.As(err, &pe) {
-		return nil, fail(pe.Position.Line, "%s: write lines like reason = \"only the text of traces differs\"", pe.Message)
-	} else if err != nil {
-		return nil, fail(0, "%s", strings.TrimPrefix(err.Error(), "toml: "))
+	keys, wrong := tomlfile.Decode(string(text), &list)
+	if wrong != nil {
+		return nil, fail(wrong.Line, "%s: an entry begins with [[harmless]], and has the lines mutant = \"...\" and reason = \"...\"", wrong.Problem)
 	}
-	if unknown := meta.Undecoded(); len(unknown) > 0 {
-		return nil, fail(0, "unknown key %q: an entry begins with [[harmless]] and has mutant and reason", unknown[0])
-	}
-	var begins []int
-	for i, line := range strings.Split(string(text), "\n") {
-		if strings.HasPrefix(strings.TrimSpace(line), "[[harmless]]") {
-			begins = append(begins, i+1)
-		}
-	}
+	begins := keys.Lines("harmless", tomlfile.ListedTable)
 	for i := range list.Harmless {
 		h, line := &list.Harmless[i], 0
 		if len(begins) == len(list.Harmless) {
