@@ -107,7 +107,7 @@ func (n *storedCampaign) countingNote(r *night.Replayed) string {
 	return sim.Printable(r.Finding()) + n.label(r.Finding()) + " in a stored case, but in no new run"
 }
 
-// HiddenNotes names the hidden findings that need a look.
+// hiddenNotes names the hidden findings that need a look.
 func (n *storedCampaign) hiddenNotes(s *campaign.Summary) (notes []string) {
 	if n == nil {
 		return nil

@@ -33,7 +33,7 @@ func Annotation(title, text string) string {
 	return fmt.Sprintf("::error title=%s::%s\n", gitHubProperty.Replace(sim.Printable(title)), gitHubData.Replace(text))
 }
 
-// Annotate writes the annotation of a check that did not pass.
+// annotate writes the annotation of a check that did not pass.
 func annotate(w io.Writer, c check) error {
 	lines := []string{c.text}
 	if !strings.HasPrefix(c.text, "First in ") {

@@ -26,7 +26,7 @@ func hidesOthers(u campaign.KnownUse, hidden []campaign.Finding) bool {
 	return u.Stacks == "" && slices.ContainsFunc(hidden, func(f campaign.Finding) bool { return sim.Printable(f.Identity) != cmp.Or(u.Finding, u.Rule) })
 }
 
-// HiddenNotes lists the findings that a broad entry hides.
+// hiddenNotes lists the findings that a broad entry hides.
 func hiddenNotes(u campaign.KnownUse, hidden []campaign.Finding) []string {
 	if !IsBroad(u, hidden) {
 		return nil
