@@ -19,7 +19,7 @@ type RunLimits struct {
 	Settle           bool          `toml:"settle" doc:"the last requested membership must be reached in the last phase"`
 	DecodeDisks      bool          `toml:"decode_disks" doc:"checkers decode the bytes on disk to decide what is durable"`
 	Runtime          int           `toml:"runtime" doc:"the version of raftsim's changes to Go's runtime, for real servers and Go tests: 1 or 2; 0 means 1"`
-	Revision         int           `toml:"revision" doc:"without effect; older cases of real servers or Go tests have it"`
+	Revision         int           `toml:"revision" doc:"with 0, the release of a server lacks its own GODEBUG defaults, as in older cases"`
 	Behaviour        int           `toml:"behaviour" doc:"the version of the search, with which a case of real servers or Go tests keeps its random faults; in a seed file it implies runtime and revision"`
 }
 

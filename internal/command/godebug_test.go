@@ -7,7 +7,7 @@ import (
 )
 
 // The server has the go line 1.20, with which recover returns nil for panic(nil).
-func TestAReleaseGetsItsGodebugDefaults(t *testing.T) {
+func TestACaseKeepsItsGodebugDefaults(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{
 		"db/go.mod":  "module example.test/db\ngo 1.20\n",
@@ -26,5 +26,7 @@ put = "PUT /${key}/${value}"
 missing = [404]
 `,
 	})
-	command(t, cli.ExitViolation, "run calm", "own: true")
+	command(t, cli.ExitViolation, "run calm --save new.seed", "own: true")
+	command(t, cli.ExitViolation, "run calm --set run.revision=0 --save old.seed", "own: false", "(other-godebug)")
+	command(t, cli.ExitViolation, "replay old.seed new.seed", "old.seed: reproduced", "new.seed: reproduced", "own: false", "own: true")
 }

@@ -53,6 +53,7 @@ type Source struct {
 	Race           bool     // build with Go's race detector, which runtime 1 lacks
 	ClockTakesTime bool     // each look at the clock takes a microsecond, as it always does in runtime 1
 	Runtime1       bool     // build with the overlay of older cases
+	OuterGodebug   bool     // a release gets the GODEBUG defaults of older cases, and not its own; see godebug.go
 	RaftHooks      bool     // the known Raft libraries report their snapshots, except in tests and in runtime 1
 	Env            []string // for the go command
 	// Binary names a finished program in place of Package. image.Source explains these fields.
@@ -318,7 +319,7 @@ func writeOnce(name string, content []byte) error {
 // it there if it is up to date.
 func (b *builder) link(replaced string) (*program.Executable, error) {
 	s := b.source
-	godebug, err := b.godebugFlag()
+	godebug, twoGodebugs, err := b.godebugFlag()
 	if err != nil {
 		return nil, err
 	}
@@ -373,7 +374,7 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	}
 	cache.Hold(kept)
 	binary := &program.Executable{
-		Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1, C: tools,
+		Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1, TwoGodebugs: twoGodebugs, C: tools,
 		Packages: b.packages.isLocal,
 		Zones:    filepath.Join(b.root, "lib", "time", "zoneinfo.zip"),
 	}

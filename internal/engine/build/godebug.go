@@ -31,25 +31,35 @@ type mainPackage struct {
 	}
 }
 
-// godebugFlag returns the linker flag that sets the defaults. It is "" if the go command sets the right ones.
-func (b *builder) godebugFlag() (string, error) {
+// godebugFlag returns the linker flag that sets the defaults, and whether they depend on Source.OuterGodebug.
+// The flag is "" if the go command sets the right ones, so such a program keeps its hash.
+func (b *builder) godebugFlag() (flag string, depends bool, err error) {
 	s := b.source
 	if s.Test || s.Child || !MayBeForeign(s.Package) {
-		return "", nil
+		return "", false, nil
 	}
 	var p mainPackage
-	err := b.runJSON(&p, "list", "-find", "-tags="+strings.Join(s.Tags, ","), "-json=Dir,DefaultGODEBUG,GoFiles,Module", s.Package)
-	if err != nil || p.Module == nil || p.Module.Main {
-		return "", nil // after an error, the compiler says better what is wrong
+	err = b.runJSON(&p, "list", "-find", "-tags="+strings.Join(s.Tags, ","), "-json=Dir,DefaultGODEBUG,GoFiles,Module", s.Package)
+	if err != nil || p.Module == nil {
+		return "", false, nil // the compiler says better what is wrong
 	}
-	own, err := b.ownGodebug(p)
+	other, wanted := p.DefaultGODEBUG, false
+	switch {
+	case !p.Module.Main:
+		wanted = !s.OuterGodebug
+		other, err = b.ownGodebug(p)
+	case s.CountsAs != "" && s.Module == "": // the checkout stands for a release, which fetch builds in a new module
+		wanted = s.OuterGodebug
+		other, err = b.godebugInNewModule(p, nil)
+	}
+	depends = err != nil || other != p.DefaultGODEBUG
+	if !wanted || !depends {
+		return "", depends, nil
+	}
 	if err != nil {
-		return "", fmt.Errorf("the GODEBUG defaults of %s cannot be read: %w", s.Package, err)
+		return "", false, fmt.Errorf("the GODEBUG defaults of %s cannot be read: %w", s.Package, err)
 	}
-	if own == p.DefaultGODEBUG {
-		return "", nil
-	}
-	return " -X=runtime.godebugDefault=" + own, nil
+	return " -X=runtime.godebugDefault=" + other, true, nil
 }
 
 // ownGodebug returns the defaults of a package in its own module. The go command cannot run there, because the

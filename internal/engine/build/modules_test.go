@@ -72,6 +72,10 @@ func TestGodebugOfAReleaseIsThatOfItsCheckout(t *testing.T) {
 				t.Errorf("%s, %+v: got %q, want %q", version, s, got, want)
 			}
 		}
+		want = defaults(Source{Version: version, OuterGodebug: true})
+		if got := defaults(Source{Checkout: checkout, CountsAs: version, OuterGodebug: true}); got != want || strings.Contains(got, "tlssha1") {
+			t.Errorf("%s: in an older case, the checkout has %q and the release %q", version, got, want)
+		}
 		for _, s := range []Source{{Dir: wrapper, Package: module}, {Dir: wrapper, Module: module}} {
 			if got := VersionOf(t.Context(), s); got != version {
 				t.Errorf("%+v has the version %q, want %s", s, got, version)

@@ -9,6 +9,8 @@ type Executable struct {
 	Zones    string // the path of the zoneinfo.zip of its Go toolchain
 	Runtime1 bool   // it has the overlay of older cases
 	C        CTools `json:",omitzero"` // zero for a program without C
+	// TwoGodebugs says that the GODEBUG defaults of its source depend on behaviour.Behaviour.OuterGodebug.
+	TwoGodebugs bool
 	// Packages has each Go package outside the standard library. It says whether its source is in a local folder, and not in a release.
 	Packages map[string]bool `json:",omitempty"`
 	// Module is the module under test. In a local folder, its Version is "" unless the user has named one.

@@ -33,6 +33,7 @@ func Of(k Keys) behaviour.Behaviour {
 	return behaviour.Behaviour{
 		Version:        k.Version,
 		Runtime1:       k.Runtime < 2,
+		OuterGodebug:   k.Revision == 0,
 		Formed:         k.valueOf(behaviour.PurposeFormed) != 0, // no version implies it, because a small case may have no acknowledged write
 		Elections:      search >= 2,
 		FamiliesInTurn: search >= 2,

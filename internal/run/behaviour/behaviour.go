@@ -32,8 +32,9 @@ const PurposeFormed sim.Purpose = 105
 type Behaviour struct {
 	Version int // only to give it to another case
 
-	Runtime1 bool // the programs have the first overlay of Go's runtime
-	Formed   bool // faults begin when the cluster has formed, and the run ends a timeout after its last response
+	Runtime1     bool // the programs have the first overlay of Go's runtime
+	OuterGodebug bool // a release lacks its own GODEBUG defaults; the cases N1 and N2 of the nats example need that
+	Formed       bool // faults begin when the cluster has formed, and the run ends a timeout after its last response
 
 	// The search.
 	Triggers       bool // rare events trigger operations, operations trigger faults, and a run waits for a server that has just started

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/bundle"
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
 )
@@ -137,7 +138,11 @@ func (p *packer) add(ctx context.Context, s *Set) error {
 
 func (p *packer) compile(ctx context.Context, s *Set) error {
 	s.supplier = p
-	return s.Compile(ctx)
+	if err := s.Compile(ctx); err != nil {
+		return err
+	}
+	_, err := s.For(behaviour.Behaviour{OuterGodebug: true}) // for the older cases of stores
+	return err
 }
 
 // addFirstCovered adds the builds that --cover needs if --faults permits no upgrade.
@@ -180,6 +185,10 @@ func (p *packer) program(ctx context.Context, name string, source build.Source) 
 	packed := p.writer.AddProgram(name, b.Executable)
 	source.Dir = cmp.Or(p.modules[source.Dir], source.Dir)
 	p.Programs[keyOf(source)] = packed
+	if !b.TwoGodebugs { // the other variant has the same program
+		source.OuterGodebug = !source.OuterGodebug
+		p.Programs[keyOf(source)] = packed
+	}
 	return b, nil
 }
 

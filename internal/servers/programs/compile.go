@@ -86,10 +86,11 @@ func (s *Set) compile(ctx context.Context, name string, source build.Source) (*n
 	if s.Progress != nil {
 		source.Progress = func(p build.Progress) { s.Progress(name, p) }
 	}
-	source.Runtime1 = s.runtime1
+	source.Runtime1, source.OuterGodebug = s.runtime1, s.outerGodebug
 	b, err := s.supplies().program(ctx, name, source)
 	if err == nil {
 		s.hasHooks = s.hasHooks || b.Hooked
+		s.twoGodebugs = s.twoGodebugs || b.TwoGodebugs
 	}
 	return b, err
 }

@@ -98,7 +98,7 @@ func (s *Set) compileUncovered(ctx context.Context, r *clusterfile.Role, source 
 func (s *Set) Coverage() (*coverage.Result, error) {
 	var programs []*coverage.Program
 	for _, r := range s.File.UnderTest() {
-		for _, system := range s.compiledRuntimes() {
+		for _, system := range s.compiledVariants() {
 			for _, b := range system.binaries[r] {
 				if b.Coverage != nil {
 					programs = append(programs, b.Coverage)

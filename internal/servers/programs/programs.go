@@ -39,9 +39,10 @@ type Set struct {
 	origin       origin.Origin
 	stop         *native.Stop // nil without a debugger
 
-	runtime1 bool          // of binaries
-	hasHooks bool          // some program has hooks in a Raft library
-	other    *otherRuntime // nil before Compile
+	variant                    // of binaries
+	twoGodebugs bool           // some program depends on variant.outerGodebug
+	hasHooks    bool           // some program has hooks in a Raft library
+	others      *otherVariants // nil before Compile
 
 	deferred func() (*Set, error) // if not nil, binaries lacks the upgrades; see DeferUpgrades
 }
@@ -78,7 +79,7 @@ func (s *Set) Compile(ctx context.Context) error {
 	}
 	s.settleVersions()
 	s.readOrigin()
-	s.other = new(otherRuntime)
+	s.others = new(otherVariants)
 	return nil
 }
 

@@ -82,7 +82,7 @@ func (s *Set) ForFaults(random bool, seed uint64, b behaviour.Behaviour, lines [
 func (s *Set) PrepareRun(c *scenarios.Case) error {
 	s, err := s.ForFaults(c.Base.Noisy && c.Options.Faults.Window > 0, c.Seed, c.Behaviour(), c.Overrides)
 	if err == nil {
-		_, err = s.InRuntime(c.Behaviour())
+		_, err = s.For(c.Behaviour())
 	}
 	return err
 }
