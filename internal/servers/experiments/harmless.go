@@ -7,6 +7,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
@@ -57,7 +58,10 @@ func (s *syncSearch) harmlessFiles(v Shown) (harmless []string) {
 				losable = append(losable, lost[file]...)
 			}
 		}
-		isSame := func(other Shown) bool { return v.Property == checker.Crash || names.Has(other.Violation, v.Identity()) }
+		isSame := func(other Shown) bool {
+			saysMore := strings.HasPrefix(other.Identity(), v.Identity()) // with a spared file, the disk can seem to have had a sync
+			return v.Property == checker.Crash || names.Has(other.Violation, v.Identity()) || saysMore
+		}
 		t := s.try(&SyncTrial{losable: losable, until: v.until})
 		return t.has(v) && slices.ContainsFunc(t.shows, isSame)
 	}
