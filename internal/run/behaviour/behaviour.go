@@ -33,7 +33,7 @@ type Behaviour struct {
 	Version int // only to give it to another case
 
 	Runtime1     bool // the programs have the first overlay of Go's runtime
-	OuterGodebug bool // a release lacks its own GODEBUG defaults; the cases N1 and N2 of the nats example need that
+	OuterGodebug bool // a release lacks its own GODEBUG defaults; three cases of the examples need that
 	Formed       bool // faults begin when the cluster has formed, and the run ends a timeout after its last response
 
 	// The search.
