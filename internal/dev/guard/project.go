@@ -277,6 +277,8 @@ var table = []room{
 		"internal/servers/clusterfile", "internal/servers/exits", "internal/servers/journal", "internal/servers/output", "internal/servers/requests",
 		"internal/crash/logs", "internal/engine/linux/...", "internal/engine/native",
 	}},
+	{name: "internal/servers/bulkcost", floor: 6, imports: []string{"sim", "internal/servers/clusterfile"}},
+	{name: "internal/servers/unreached", floor: 6, imports: []string{"internal/check/evidence", "internal/engine/native", "internal/engine/program", "internal/servers/clusterfile"}},
 	{name: "internal/servers/defects", floor: 6, imports: []string{"checker", "internal/check/names", "internal/engine/build", "internal/engine/program"}},
 	{name: "internal/servers/experiments", floor: 6, below: 5, imports: []string{
 		"internal/engine/linux/files", "internal/engine/native", "internal/servers/exits", "internal/servers/holds", "internal/servers/nemesis", "internal/servers/judge",

@@ -1,21 +1,23 @@
 package cluster
 
 import (
+	"cmp"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/bulk"
+	"raftsim/internal/servers/bulkcost"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/sim"
 )
 
-// This file gives the clients of package bulk their machines. bulkcost.go bounds their work.
+// This file gives the clients of package bulk their machines. Package bulkcost bounds their work.
 
 // bulkMachines is the state of that.
 type bulkMachines struct {
 	clients  []*node
-	budget   budget
+	budget   *bulkcost.Budget
 	lateJump time.Duration // see jumpTime
 	jumps    uint64        // that have moved the clocks
 	skipped  time.Duration // by these
@@ -24,17 +26,38 @@ type bulkMachines struct {
 
 func (w *world) bulkConfig() bulk.Config {
 	keys := nemesis.WithKeysOf(w.file, w.config.Overrides)
-	w.bulk.budget.isLifted = keys.AsksForBulkWrites()
+	w.bulk.budget = bulkcost.New(bulkcost.Config{
+		Kernel: &w.stage.Kernel, Kilobytes: w.kilobytes, IsLifted: keys.AsksForBulkWrites(), LimitsRun: w.switches.RareHistories,
+	})
 	return bulk.Config{
 		IsWanted: keys.AsksForBulkWrites(), IsOff: keys.BulkWrites() == 0, Bytes: int(keys.Snapshots.BulkBytes),
 		Reached:     func(stage bulk.Stage) { w.queue(w.nemesis.BulkReached(stage)) },
-		IsTooCostly: w.writesCostTooMuch, ReadsCostTooMuch: w.readsCostTooMuch, LimitsRun: w.switches.RareHistories,
+		IsTooCostly: w.bulk.budget.WritesCostTooMuch, ReadsCostTooMuch: w.bulk.budget.ReadsCostTooMuch, LimitsRun: w.switches.RareHistories,
+	}
+}
+
+// kilobytes is a bulkcost.Config.Kilobytes.
+func (w *world) kilobytes() (sum uint64) {
+	for _, n := range w.servers() {
+		sum += n.Disk.Stats().BytesWritten >> 10
+		if w.switches.RareHistories {
+			sum += n.sockets.BytesSent >> 10
+		}
+	}
+	return sum
+}
+
+// limitCost follows each turn of a process, and ends a run at its last limit.
+func (w *world) limitCost() {
+	if why := w.bulk.budget.Excess(); why != "" && !w.closing {
+		w.cutOff = cmp.Or(w.cutOff, why)
+		w.finish()
 	}
 }
 
 // beginBulk takes a line "bulk". Its clients get their machines only now, so other runs pay nothing for them.
 func (w *world) beginBulk(v sim.Value) {
-	w.openBudget(v)
+	w.bulk.budget.Open(v)
 	wanted := w.workload.Bulk.Begin(bulk.Line{Writes: v.N, Over: time.Duration(v.For)})
 	if w.programs.ForBulkWrites() != nil {
 		wanted = min(wanted, bulk.FewClients+1)

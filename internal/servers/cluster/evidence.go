@@ -66,7 +66,7 @@ func (w *world) evidence() evidence.Counts {
 	c.WithoutFind = evidence.One(w.mayReplace() && !w.readsMembers())
 	c.WithUnwatchedEnd = evidence.One(w.unwatchedEnd)
 	c.DiskCalls, c.Holds = w.nemesis.CrashPoints(), w.nemesis.Gaps()
-	w.addUnreached(&c)
+	w.writers.AddEvidence(&c)
 	w.workload.AddEvidence(&c)
 	w.addJumpEvidence(&c)
 	w.setups.AddEvidence(&c)

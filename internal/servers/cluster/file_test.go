@@ -63,7 +63,7 @@ func TestSettingsReachBothEnds(t *testing.T) {
 		seen := make([]bool, s.Steps()+1)
 		for seed := range uint64(300) {
 			words := sim.KnobWords(seed, "test")
-			seen[drawDistance(s, &words).N] = true
+			seen[nemesis.DrawSetting(s, &words).N] = true
 		}
 		if slices.Contains(seen, false) {
 			t.Errorf("%+v: %v", s, seen)

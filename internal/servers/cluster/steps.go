@@ -53,7 +53,7 @@ func (w *world) startAttempt() {
 	l := &life{began: k.Now(), ready: true}
 	c := m.processConfig(l)
 	if step.Client == nil { // a command may run the code of the servers
-		c.Written = w.written
+		c.Written = w.writers.Written
 	}
 	c.Output, c.ErrorOutput = func(b []byte) { _, _ = a.Output.Write(b) }, a.Output.AddError
 	if step.Client != nil {

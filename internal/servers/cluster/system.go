@@ -104,12 +104,12 @@ func zero[T any](options ...*T) {
 
 // NewVocabulary implements scenarios.Protocol.
 func (s *System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
-	return sim.NewVocabulary(stage.ProcNames(), append(specs(s.File), extra...)...)
+	return sim.NewVocabulary(stage.ProcNames(), append(nemesis.SpecsOf(s.File), extra...)...)
 }
 
 // CheckDisturbance implements scenarios.Protocol.
 func (s *System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenarios.Options) error {
-	return checkDisturbance(s.File, v, d, o)
+	return nemesis.CheckLine(s.File, v, d, o)
 }
 
 // Counters implements scenarios.Protocol.
