@@ -58,6 +58,8 @@ func TestSplitPackagesStaySmall(t *testing.T) {
 	for _, folder := range []string{
 		"cmd/simrun/cli", "internal/cli",
 		"internal/cores/watch",
+		"internal/servers/cluster", "internal/servers/exits", "internal/servers/experiments", "internal/servers/programs", "internal/servers/setups",
+		"internal/servers/workload", "internal/servers/bulk", "internal/servers/history", "internal/servers/judge", "internal/servers/workplan",
 	} {
 		lines := map[string]int{} // by package
 		tree := os.DirFS("../../..")
