@@ -11,9 +11,8 @@ func (r *Record) Sift(e *Event, filter Filter) {
 	if filter != nil && !filter(e) && e.Kind != kind.Violation {
 		return
 	}
-	kept := *e
-	kept.Values = append([]Value(nil), e.Values...)
-	r.Events = append(r.Events, kept)
+	r.append(e)
+	r.Events[len(r.Events)-1].Values = append([]Value(nil), e.Values...)
 }
 
 // sift passes the events of the step that has ended to the filter.

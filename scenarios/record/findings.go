@@ -16,17 +16,21 @@ func (w *Writer) AddViolation(v checker.Violation) uint64 {
 	return w.add(w.cause, sim.ProcID(v.Node), kind.Violation, v.Detail, []any{"rule", v.Signature()})
 }
 
+func (e *Event) isViolation() bool { return e.Kind == kind.Violation }
+
 // place finds the events of a finding. It adds the event of a violation that was found after the run.
 func (w *Writer) place(f *Finding) {
 	r, text := &w.record, sim.Printable(f.Detail)
-	at := slices.IndexFunc(r.Events, func(e Event) bool {
-		return e.Kind == kind.Violation && e.At >= sim.Time(f.At) && e.Text == text && e.Str("rule") == f.Signature()
+	which := slices.IndexFunc(w.violations, func(number uint64) bool {
+		e := r.Event(number)
+		return e.At >= sim.Time(f.At) && e.Text == text && e.Str("rule") == f.Signature()
 	})
-	told := at >= 0
+	told := which >= 0
 	if !told {
 		w.AddViolation(f.Violation)
-		at = len(r.Events) - 1
+		which = len(w.violations) - 1
 	}
+	at := r.Index(w.violations[which])
 	if e := &r.Events[at]; f.At > 0 && f.Step > 0 && (!told || e.Step > f.Step || e.At > sim.Time(f.At)) { // the stage heard of it only later
 		if i := w.lastOfStep(r.Events[:at], &f.Violation); i >= 0 {
 			at = i

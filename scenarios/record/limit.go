@@ -44,7 +44,7 @@ func (w *Writer) keep(e *Event) bool {
 		w.dropOldest(limit / 2)
 	}
 	w.count(e, +1)
-	r.Events = append(r.Events, *e)
+	r.append(e)
 	return true
 }
 

@@ -124,6 +124,14 @@ func (e *Event) Strs(name string) []string {
 	return list
 }
 
+// append adds an event. The built-in function would copy a long list four times as often.
+func (r *Record) append(e *Event) {
+	if len(r.Events) == cap(r.Events) {
+		r.Events = slices.Grow(r.Events, len(r.Events))
+	}
+	r.Events = append(r.Events, *e)
+}
+
 // Index returns the position in Events of the event with a number, or -1 if the record lacks it.
 func (r *Record) Index(number uint64) int {
 	if i := number - 1; i < uint64(len(r.Events)) && r.Events[i].Number == number {

@@ -38,6 +38,8 @@ type Writer struct {
 	number uint64
 	names  map[sim.ProcID]string
 	after  []func()
+	// violations has the numbers of the events of that kind, which always stay.
+	violations []uint64
 	// What began last: a step, or something between two steps.
 	at          sim.Time
 	step, cause uint64
@@ -166,6 +168,9 @@ func (w *Writer) add(cause uint64, proc sim.ProcID, kind, text string, values []
 			name, _ := values[2*i].(string)
 			e.Values[i] = Value{name, w.plain(values[2*i+1])}
 		}
+	}
+	if e.isViolation() {
+		w.violations = append(w.violations, e.Number)
 	}
 	if w.keep(&e) && w.Stream != nil {
 		w.Stream(&w.record.Events[len(w.record.Events)-1])

@@ -36,6 +36,7 @@ const maxRepeatDistance = 8
 func join(events []Event, distance int, whole bool) (all []Event) {
 	type action struct{ proc, text string }
 	seen := make(map[action]int) // its position in all, plus 1
+	all = make([]Event, 0, len(events))
 	for _, event := range events {
 		alone := event.Contradicted || event.Breaks
 		if event.life && distance == maxRepeatDistance {
@@ -121,8 +122,9 @@ func (e *Explanation) choose(all bool) (rows []row) {
 	if logs {
 		events = withoutEnds(events)
 	}
-	if !all { // the row of the server has its refusal
-		events = slices.DeleteFunc(slices.Clone(events), func(e Event) bool { return e.failed && e.fromServer && !e.Breaks && !e.Contradicted })
+	isRefused := func(e Event) bool { return e.failed && e.fromServer && !e.Breaks && !e.Contradicted }
+	if !all && slices.ContainsFunc(events, isRefused) { // the row of the server has its refusal
+		events = slices.DeleteFunc(slices.Clone(events), isRefused)
 	}
 	if logs && !all && e.real {
 		events = plainLines(events, &e.odd)

@@ -181,9 +181,12 @@ const firstStarts = sim.Time(100 * time.Millisecond)
 func (h *history) events() (all []Event) {
 	var before *record.Event
 	ended := make(map[string]bool)
+	all = make([]Event, 0, h.countTold()+2) // with the end of the faults, and the violation
 	for i := range h.before {
 		e := &h.before[i]
-		ended[e.Proc] = ended[e.Proc] || e.Kind == kind.Ended
+		if e.Kind == kind.Ended {
+			ended[e.Proc] = true
+		}
 		if e.Kind == kind.Step && e.Str("what") == "faults-end" {
 			all, before = append(all, Event{Number: e.Number, At: e.At, Text: faultsEnd, traits: traits{mark: 1}}), nil
 		}
@@ -205,6 +208,16 @@ func (h *history) events() (all []Event) {
 		before = e
 	}
 	return all
+}
+
+// countTold returns the number of events of the past that a reader may want to know of.
+func (h *history) countTold() (n int) {
+	for i := range h.before {
+		if h.past[i] && tells(&h.before[i]) {
+			n++
+		}
+	}
+	return n
 }
 
 // staysPaused reports whether the event at position i ends only one of several pauses of a real server.

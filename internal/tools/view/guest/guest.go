@@ -146,7 +146,7 @@ func (g *Guest) run(q *Request, c *scenarios.Case) (*record.Record, error) {
 		if err != nil {
 			return nil, err
 		}
-		return withoutEvents(g.catalogue, c, res), nil
+		return WithoutEvents(g.catalogue, c, res), nil
 	}
 	r, limit := newReel(q.ID, g.send), passingLimit
 	if q.Fails {

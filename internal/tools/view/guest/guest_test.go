@@ -230,7 +230,7 @@ func TestWhy(t *testing.T) {
 	if got.Error != "" || got.Why == nil {
 		t.Fatal("no explanation:", got.Error)
 	}
-	if got.Done.Signature != got.Done.Broken[0].Signature || len(got.Why.Events) == 0 || len(got.Why.Key) < 2 || len(got.Why.Steps) == 0 || got.Done.Broken[0].Promise == "" {
+	if got.Done.Signature != got.Done.Broken[0].Signature || len(got.Why.Key) < 2 || len(got.Why.Steps) == 0 || got.Done.Broken[0].Promise == "" {
 		t.Errorf("%+v\n%+v", got.Done.Broken[0], got.Why)
 	}
 }

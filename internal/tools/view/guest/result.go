@@ -54,10 +54,9 @@ type Broken struct {
 
 // Why is the causal past of a violation.
 type Why struct {
-	Needs  []string   `json:"needs"`
-	Broken []string   `json:"broken"`
-	Events []WhyEvent `json:"events"`
-	Steps  []uint64   `json:"steps"` // all steps in the past
+	Needs  []string `json:"needs"`
+	Broken []string `json:"broken"`
+	Steps  []uint64 `json:"steps"` // all steps in the past
 	// Key has the few events that show the cause. Contradicts has the numbers of the events that the
 	// violation contradicts, and Shows is that of the event that shows it.
 	Key         []WhyEvent `json:"key"`
@@ -120,7 +119,7 @@ func (g *Guest) conclude(id int, rec *record.Record, done *Done) {
 		f := &rec.Findings[0]
 		e.Shrunk = e.Shrunk && !rec.CutShort
 		why := Why{
-			Needs: e.Needs, Broken: e.Broken, Steps: e.Past, Events: whyEvents(e.Events), Key: whyEvents(e.Key),
+			Needs: e.Needs, Broken: e.Broken, Steps: e.Past, Key: whyEvents(e.Key),
 			Contradicts: f.Contradicts, Shows: f.Shows, Stopped: int64(e.Stopped),
 			Cause: causeOf(rec, e), Sections: e.Sections(explain.TextOptions{CutShort: rec.CutShort, AsFound: !rec.Searched}),
 		}
@@ -182,8 +181,8 @@ func (d *Done) addLines(c *scenarios.Case, v *sim.Vocabulary) {
 	}
 }
 
-// withoutEvents returns the part of a record that summary reads, for a run that wrote none.
-func withoutEvents(cat *scenarios.Catalogue, c *scenarios.Case, res *scenarios.Result) *record.Record {
+// WithoutEvents returns the part of a record that names a run and its result, for a run that wrote none.
+func WithoutEvents(cat *scenarios.Catalogue, c *scenarios.Case, res *scenarios.Result) *record.Record {
 	s := record.Summary{
 		Scenario: c.Scenario, Seed: c.Seed, ListedOperations: c.ListedOperations, FaultsEnd: sim.Time(c.Options.Run.Window),
 		Verdict: res.Verdict.String(), Undecided: res.Undecided, Digest: res.Digest, Steps: res.Steps, End: res.Virtual,
