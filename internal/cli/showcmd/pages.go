@@ -50,7 +50,7 @@ func NewPager(con *console.Console, t *target.Target, hang time.Duration) *Pager
 // PageOf returns the page that shows a case, and the digest of its run. text is the seed file of the
 // case, and name the name of that file or of the scenario.
 func (p *Pager) PageOf(c *scenarios.Case, text []byte, name string) (html []byte, digest string, err error) {
-	rec, expect, err := p.app.focusedRecord(c, text, name, p.hang, nil)
+	rec, expect, err := p.recordOf(c, text, name)
 	if err != nil {
 		return nil, "", err
 	}
@@ -70,6 +70,23 @@ func (p *Pager) PageOf(c *scenarios.Case, text []byte, name string) (html []byte
 	}
 	html, err = page.HTML(program)
 	return html, page.Digest, err
+}
+
+// recordOf is focusedRecord for a page. A page with a program makes the run itself, so a run that passes needs no events here,
+// which cost several times as much as the run.
+func (p *Pager) recordOf(c *scenarios.Case, text []byte, name string) (*record.Record, scenarios.Expect, error) {
+	cat := p.app.Catalogue()
+	file, err := cat.ParseSeedFile(name, text)
+	runsInPage := p.program != nil && cat.CheckRepeats(c.Scenario, "the page") == nil
+	if err == nil && runsInPage && file.Expect.Verdict != scenarios.Violation {
+		res, err := campaign.Guarded(cat, c, scenarios.RunOptions{}, p.app.HangFor(file, p.hang))
+		if err != nil {
+			return nil, file.Expect, err
+		} else if len(res.Violations) == 0 {
+			return guest.WithoutEvents(cat, c, res), file.Expect, nil
+		}
+	}
+	return p.app.focusedRecord(c, text, name, p.hang, nil)
 }
 
 // countSimilar gives the record of a new failure the seed file that a campaign would write. With real servers and Go tests, only
