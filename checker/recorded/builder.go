@@ -18,6 +18,7 @@ type builder struct {
 	initial *value
 
 	ops       []Operation
+	lines     int            // of the file, to make room for the operations at once
 	pending   map[string]int // by client: position of the operation without an answer
 	entries   int            // operations and events, also of the nemesis
 	events    int            // entries that are half an operation of a client
@@ -95,6 +96,11 @@ func (b *builder) begin(e *entry, start moment) (*Operation, error) {
 		return nil, problemAt(e.line, `the operation has no "client", which the model lock needs`)
 	}
 	s := &said{key: e.key, value: e.value, found: e.found, refused: e.refused, start: start, begun: int32(b.events), test: b.test}
+	if b.ops == nil && e.kind == "" {
+		b.ops = make([]Operation, 0, b.lines+1)
+	} else if b.ops == nil { // an operation has two events
+		b.ops = make([]Operation, 0, b.lines/2+1)
+	}
 	b.ops = append(b.ops, Operation{Attempt: checker.Attempt{Kind: kind}, Verb: e.verb, Client: e.client, Line: e.line, said: s})
 	return &b.ops[len(b.ops)-1], nil
 }

@@ -88,9 +88,6 @@ func inFile(path string, err error) error {
 	return fmt.Errorf("%s: %w", path, err)
 }
 
-// shortOperation is a number of bytes that few operations go below.
-const shortOperation = 64
-
 // Parse is like the function [Parse], with these options.
 func (o Options) Parse(data []byte, model Model) (*History, error) {
 	if err := o.validate(); err != nil {
@@ -98,7 +95,8 @@ func (o Options) Parse(data []byte, model Model) (*History, error) {
 	}
 	text := textOf(data)
 	b := newBuilder(model, o)
-	b.ops = make([]Operation, 0, min(strings.Count(text, "\n")/2, len(text)/shortOperation)+1)
+	const shortLine = 48 // empty lines must not reserve memory
+	b.lines = min(strings.Count(text, "\n"), len(text)/shortLine)
 	err := cmp.Or(checkEncoding(text), b.addValues(text))
 	if err != nil && b.entries == 0 && isLog(text) {
 		b = newBuilder(model, o)
