@@ -25,7 +25,7 @@ func textLines(name string, file io.Reader) iter.Seq2[[]byte, error] {
 		}
 		lines := bufio.NewScanner(savedtext.NewReader(saved))
 		lines.Buffer(make([]byte, blockSize), maxBytes+1)
-		lines.Split(splitter())
+		lines.Split(new(splitter).split)
 		for number := 1; lines.Scan(); number++ {
 			if !yield(lines.Bytes(), checkText(name, number, lines.Bytes())) {
 				return
@@ -37,28 +37,33 @@ func textLines(name string, file io.Reader) iter.Seq2[[]byte, error] {
 	}
 }
 
-// splitter returns a function that finds lines with their ends. A lone CR ends a line only if the text has no LF.
-func splitter() bufio.SplitFunc {
-	hasLF := false
-	return func(data []byte, atEOF bool) (int, []byte, error) {
-		end := bytes.IndexByte(data, '\n')
-		hasLF = hasLF || end >= 0
-		if atEOF && !hasLF {
-			end = bytes.IndexByte(data, '\r')
-		}
-		if end >= 0 {
-			line := bytes.TrimSuffix(data[:end], []byte("\r"))
-			return end + 1, append(line, '\n'), nil
-		}
-		whole := len(data)
-		for whole > 0 && data[whole-1] >= utf8.RuneSelf { // a cut may go through a character
-			whole--
-		}
-		if !atEOF || whole == 0 {
-			return 0, nil, nil
-		}
-		return len(data), data[:whole], nil
+// splitter finds lines with their ends. A lone CR ends a line only if the text has no LF.
+type splitter struct {
+	searched int // the number of bytes of the current line that have no LF
+	hasLF    bool
+}
+
+func (s *splitter) split(data []byte, atEOF bool) (advance int, line []byte, err error) {
+	if more := bytes.IndexByte(data[s.searched:], '\n'); more >= 0 {
+		end := s.searched + more
+		s.searched, s.hasLF = 0, true
+		return end + 1, append(bytes.TrimSuffix(data[:end], []byte("\r")), '\n'), nil
 	}
+	s.searched = len(data)
+	if !atEOF {
+		return 0, nil, nil
+	}
+	if end := bytes.IndexByte(data, '\r'); end >= 0 && !s.hasLF {
+		s.searched -= end + 1
+		return end + 1, append(data[:end], '\n'), nil
+	}
+	for len(data) > 0 && data[len(data)-1] >= utf8.RuneSelf { // a cut may go through a character
+		data = data[:len(data)-1]
+	}
+	if len(data) == 0 {
+		return 0, nil, nil
+	}
+	return 0, data, bufio.ErrFinalToken
 }
 
 // checkText refuses a line that is not UTF-8 text.
