@@ -309,7 +309,7 @@ var table = []room{
 	// The example of docs/raft/your-own-raft.md is copied out of this module.
 	{name: "scenarios/naive", floor: 12, imports: []string{"raft", "raft/server", "scenarios", "cmd/simrun/cli"}},
 
-	{name: "internal/dev/guard internal/dev/testlevel internal/dev/browsertest internal/dev/grid", floor: testTool},
+	{name: "internal/dev/guard internal/dev/testlevel internal/dev/browsertest internal/dev/grid internal/dev/speed", floor: testTool},
 	{name: "internal/dev/fixedseed internal/dev/pagetest", floor: testTool, imports: []string{"internal/dev/testlevel"}},
 	{name: "internal/dev/conformance", floor: testTool, below: 7, imports: []string{"cmd/simrun/cli"}},
 	{name: "internal/dev/vfstest", floor: testTool, imports: []string{"raft/vfs"}},

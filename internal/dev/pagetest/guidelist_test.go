@@ -90,7 +90,7 @@ var guides = map[string]guide{
 	"raft/your-own-state-machine.md":   {folder: "docs/counter", replace: []string{"10m", "10x"}},
 
 	"evidence/figures.md": {
-		replace: []string{"bench classic members reported library", "bench index", "bench classic --seeds", "bench index --seeds", "bench hkv ekv", "bench ekv/sendfirst", "NAME", "Idle", "-count 3", "", "--rounds 5", "--rounds 1"},
+		replace: []string{"bench classic members reported library", "bench index", "bench classic --seeds", "bench index --seeds", "bench hkv ekv", "bench ekv/sendfirst", "NAME", "Idle", "-count 3", "", "--rounds 5", "--rounds 1", "dev/speed", "dev/speed 'saved view'"},
 		leftOut: map[string]string{".ci/arm64": ".ci/nightly arm64 runs that script"},
 	},
 	"evidence/findings.md": {
