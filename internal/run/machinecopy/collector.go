@@ -61,7 +61,8 @@ func (c *Collector) keeps(e *record.Event) bool {
 	c.last = record.Event{Number: e.Number, At: e.At}
 	c.hasCommands = c.hasCommands || e.Kind == kind.Command
 	c.hasMessages = c.hasMessages || e.Kind == kind.Sent
-	if c.hasCommands || !c.hasMessages {
+	isFinding := e.Kind == kind.Violation // the writer finds it by its values
+	if c.hasCommands || !c.hasMessages || isFinding {
 		return true
 	}
 	e.Values = nil
