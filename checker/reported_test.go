@@ -68,7 +68,7 @@ func TestReportedRulesAreInTheTable(t *testing.T) {
 // sources parses the module, by folder, without tests and without the files that only list rules.
 func sources(t *testing.T) map[string][]*ast.File {
 	lists := []string{"../checker/rules.go", "../internal/cores/watch/facts/selection.go"}
-all := make(map[string][]*ast.File)
+	all := make(map[string][]*ast.File)
 	positions := token.NewFileSet()
 	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
 		switch {
