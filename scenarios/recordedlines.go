@@ -27,7 +27,7 @@ func (f *SeedFile) Explicit() *Case {
 
 // appendRecorded ends the section expect. It gets the texts of the other two sections.
 func (f *SeedFile) appendRecorded(expect []byte, v *sim.Vocabulary, head, overrides []byte) []byte {
-	if f.Expect.Architecture == "" { // the runs of other systems do not depend on the build
+	if f.Expect.Architecture == "" && !f.Case.Options.hasRealServers() { // the runs of other systems do not depend on the build
 		return expect
 	}
 	expect = comment{name: checksumComment, value: checksumOf(string(head), string(overrides))}.appendTo(expect, "\n")

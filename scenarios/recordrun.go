@@ -104,7 +104,7 @@ func (r *Runner) summary(c *Case, v *sim.Vocabulary, system *Description, res *R
 		count(n.Group, n.Name, n.Count)
 	}
 	s.Accounts, _ = r.Accounts(c.Scenario)
-	file := SeedFile{Case: c, Expect: Expect{Verdict: res.Verdict, Signature: res.Signature, Identity: res.Identity(), Digest: res.Digest, Steps: res.Steps}}
+	file := SeedFile{Case: c, Recorded: res.Recorded, Expect: Expect{Verdict: res.Verdict, Signature: res.Signature, Identity: res.Identity(), Digest: res.Digest, Steps: res.Steps}}
 	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Identity() == file.Expect.Identity }); at >= 0 {
 		file.Expect.Test, file.Expect.Tests = res.Violations[at].Test, res.Violations[at].Tests
 	}

@@ -26,6 +26,7 @@ import (
 	"raftsim/internal/run/recordfile"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/explain"
+	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 )
 
@@ -80,6 +81,9 @@ func (a *app) runToExplain(path string, hang time.Duration, passing uint64) (exp
 	}
 	if err := a.Catalogue().CheckRepeats(file.Case.Scenario, "explain"); err != nil {
 		return explained{}, err
+	}
+	if campaign.MayNeedLines(file) {
+		_, _ = campaign.Replay(a.Catalogue(), file, scenarios.RunOptions{}, a.HangFor(file, hang)) // the recorded run reports an error
 	}
 	notes, err := a.LogNotes(context.Background(), file, passing, a.HangFor(file, hang))
 	if err != nil {

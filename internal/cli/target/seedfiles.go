@@ -22,8 +22,7 @@ func (t *Target) ReadSeedFile(path string) (*scenarios.SeedFile, error) {
 	}
 	// OtherBuild would compile programs that the case does not start.
 	isOtherBuild := file.Expect.Program != "" && file.Expect.Program != t.cat.Build(file.Case.Scenario)
-	mayNeedLines := file.Recorded != nil && file.Expect.Verdict == scenarios.Violation // Replay then makes them the case
-	if isOtherBuild || mayNeedLines {
+	if isOtherBuild || campaign.MayNeedLines(file) {
 		if r, err := campaign.Replay(t.cat, file, scenarios.RunOptions{}, campaign.DefaultHang); err != nil || !IsAsRecorded(r) {
 			t.NoteOtherBuild(path, file)
 		}

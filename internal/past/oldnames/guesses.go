@@ -28,6 +28,16 @@ func Find(old string, all []checker.Violation) (v checker.Violation, isRenamed b
 
 const ruleLinearizable, rulePosition = "LIN/not-linearizable", "LIN/wrong-position"
 
+// MayBeOld reports whether a seed file with this run.behaviour can have an old name for its finding. The names of Go tests and of
+// wrong responses last changed after a7cda2a8.
+func MayBeOld(version int, name string) bool {
+	const ofA7cda2a8 = 4
+	if strings.HasPrefix(name, "TEST/") || strings.HasPrefix(name, "LIN/") {
+		return version <= ofA7cda2a8
+	}
+	return version < NextBehaviour
+}
+
 // MayBe reports whether an older release may have given a name to a violation.
 func MayBe(old string, v checker.Violation) bool {
 	if Covers(old, false, v) {

@@ -20,13 +20,13 @@ func OfBinary(file, dir string) Origin {
 	o := Of(dir)
 	if info, err := buildinfo.ReadFile(file); err == nil {
 		o.Go = info.GoVersion
-		o.Changed = o.Changed || o.Commit != "" && hasChangedModule(info, dir)
+		o.addCheckouts(info, dir)
 	}
 	return o
 }
 
-// hasChangedModule reports whether a line replace or use has given a program a module from a checkout with changes.
-func hasChangedModule(info *debug.BuildInfo, dir string) bool {
+// addCheckouts adds the other checkouts from which a line replace or use has given a program its modules.
+func (o *Origin) addCheckouts(info *debug.BuildInfo, dir string) {
 	var local []string
 	for _, m := range info.Deps {
 		if m.Path != ownModule && cmp.Or(m.Replace, m).Version == noVersion {
@@ -36,8 +36,8 @@ func hasChangedModule(info *debug.BuildInfo, dir string) bool {
 	if strings.HasSuffix(info.Path, ".test") { // it lists no dependencies
 		local = []string{"all"}
 	}
-	if len(local) == 0 {
-		return false
+	if len(local) == 0 || o.Commit == "" {
+		return
 	}
 	const folderIfLocal = `{{if and (ne .Path "` + ownModule + `") (not (or .Replace .).Version)}}{{.Dir}}{{end}}`
 	list := exec.Command("go", append([]string{"list", "-m", "-e", "-f", folderIfLocal}, local...)...)
@@ -45,15 +45,19 @@ func hasChangedModule(info *debug.BuildInfo, dir string) bool {
 	list.Env = append(list.Environ(), "GOFLAGS=-buildvcs=false", "GOPROXY=off")
 	folders, _ := list.Output() // an origin has only what is known
 	top, _ := git(dir, "rev-parse", "--show-toplevel")
+	var commits []string
 	for folder := range strings.SplitSeq(string(folders), "\n") {
 		if folder == "" || folder == dir {
 			continue
 		}
-		if other, _ := git(folder, "rev-parse", "--show-toplevel"); other != top && Of(folder).Changed {
-			return true
+		if other, _ := git(folder, "rev-parse", "--show-toplevel"); other != top {
+			checkout := Of(folder)
+			o.Changed = o.Changed || checkout.Changed
+			commits = append(commits, cmp.Or(checkout.Commit[:min(shortCommit, len(checkout.Commit))], unknown))
 		}
 	}
-	return false
+	slices.Sort(commits)
+	o.Checkouts = strings.Join(slices.Compact(commits), "+")
 }
 
 func git(dir string, args ...string) (string, error) {

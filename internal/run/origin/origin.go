@@ -16,6 +16,8 @@ type Origin struct {
 	Module  string `json:"module,omitempty"` // PATH@VERSION of a downloaded server; Commit is then that of its cluster.toml
 	Go      string `json:"go,omitempty"`
 	Raftsim string `json:"raftsim,omitempty"`
+	// Checkouts has the commits of the local modules outside that repository.
+	Checkouts string `json:"checkouts,omitempty"`
 	Native
 }
 
@@ -41,6 +43,9 @@ func (o Origin) String() string {
 		parts = append(parts, "commit "+o.Commit+withChanges)
 	default:
 		parts = append(parts, "commit "+o.Commit)
+	}
+	if o.Checkouts != "" {
+		parts = append(parts, "checkouts "+o.Checkouts)
 	}
 	if o.Go != "" {
 		parts = append(parts, o.Go)
@@ -70,6 +75,8 @@ func Parse(line string) (o Origin) {
 			o.Module = rest
 		case word == "commit" && rest != unknown:
 			o.Commit, o.Changed = strings.CutSuffix(rest, withChanges)
+		case word == "checkouts":
+			o.Checkouts = rest
 		case word == "raftsim":
 			o.Raftsim = rest
 		case strings.HasPrefix(word, "go"):
@@ -87,7 +94,7 @@ func (o Origin) NamesSource() bool { return o.Commit != "" || o.Module != "" }
 // HasSourceOf reports whether two origins certainly name the same source.
 func (o Origin) HasSourceOf(other Origin) bool {
 	o.Go, o.Raftsim = other.Go, other.Raftsim
-	return o.NamesSource() && !o.Changed && o == other
+	return o.NamesSource() && !o.Changed && !strings.Contains(o.Checkouts, unknown) && o == other
 }
 
 // Title begins the line of a seed file. That line is in the part for people, so a commit does not make another case.

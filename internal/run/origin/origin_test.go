@@ -60,6 +60,14 @@ func TestCheckouts(t *testing.T) {
 	write("module a\ngo 1.26\nrequire b v0.0.0\nreplace b => ../../shallow\n", "main/ignored/go.mod")
 	write("module b\n", "shallow/go.mod")
 	replaces := &debug.BuildInfo{Deps: []*debug.Module{{Path: "b", Replace: &debug.Module{Version: noVersion}}}}
+	hasChangedModule := func(info *debug.BuildInfo, dir string) bool {
+		o := Origin{Commit: "a"}
+		o.addCheckouts(info, dir)
+		if o.Checkouts == "" || Parse(o.String()) != o {
+			t.Errorf("%v lacks the other checkout", o)
+		}
+		return o.Changed
+	}
 	if !hasChangedModule(replaces, "main/ignored") || !hasChangedModule(&debug.BuildInfo{Path: "a.test"}, "main/ignored") {
 		t.Error("a change of a replaced module does not count")
 	}
@@ -82,12 +90,12 @@ func TestOnlyACleanCommitOrAReleaseNamesTheSameSource(t *testing.T) {
 	if !then.HasSourceOf(now) {
 		t.Error("other tools count as another source")
 	}
-	for _, other := range []Origin{{Commit: "b", Module: "db@v1"}, {Commit: "a", Module: "db@v2"}, {Commit: "a", Module: "db@v1", Changed: true}} {
+	for _, other := range []Origin{{Commit: "b", Module: "db@v1"}, {Commit: "a", Module: "db@v1", Checkouts: "c"}, {Commit: "a", Module: "db@v2"}, {Commit: "a", Module: "db@v1", Changed: true}} {
 		if then.HasSourceOf(other) {
 			t.Errorf("%v counts as the same source", other)
 		}
 	}
-	for _, unknown := range []Origin{{Go: "go1.27"}, {Commit: "a", Changed: true}} {
+	for _, unknown := range []Origin{{Go: "go1.27"}, {Commit: "a", Checkouts: "c+unknown"}, {Commit: "a", Changed: true}} {
 		if unknown.HasSourceOf(unknown) {
 			t.Errorf("%v cannot tell its source", unknown)
 		}

@@ -265,7 +265,7 @@ func TestASnapshotAtSIGTERMOwesACrash(t *testing.T) {
 
 func TestAFindingNamesTheAdditionThatItNeeds(t *testing.T) {
 	const bulk, jump, lost = "bulk #0 = at 1s 200 writes", "time-jump #0 = at 1.9s by 5m", "LIN/not-linearizable"
-	for quirk, want := range map[string]string{"keeps-ten": "does not break this rule without its bulk writes", "expires": "without its time jumps, which add up to 5m0s"} {
+	for quirk, want := range map[string]string{"keeps-ten": " (this case does not break this rule without its bulk writes)", "expires": " (this case does not break this rule without its time jumps, which add up to 5m0s)"} {
 		r := playFor(t, compactor(t, keyRequests, "-quirk="+quirk), 2*time.Second, bulk, jump)
 		r.ends(t, lost, "")
 		if got := r.Violations[0].Parts.OnCase; got != want {

@@ -19,19 +19,22 @@ var placeFields = []string{
 }
 
 // reportFields change what raftsim says about a run, and not the run.
-var reportFields = []string{"Role.LeadsUntil", "verb.notJudged", "File.Named", "Role.InheritsVersion"}
+var reportFields = []string{"Role.LeadsUntil", "Verb.NotJudged", "File.Named", "Role.InheritsVersion"}
 
 // laterFields count only if they are set, so that a file without their keys has the hash that earlier releases gave it.
 var laterFields = []string{
 	"File.Steps", "File.Certifies", "Role.NewMemberArgs", "Request.Version", "Table.GRPC", "Table.StaleReads", "Table.Values", "Table.Certificate",
 	"Role.Memory", "Table.PrivateKey", "Table.Step", "Table.Operator",
-	"Role.Inspection", "File.LaterPOSIX", "File.Progress", "Role.Formed", "clientKind.formed",
-	"File.Snapshots", "Plan.TTL", "Plan.alwaysExpires",
-	"Plan.isolation", "Plan.watchesSkip", "Role.LeadsTerm", "Role.LeadsWith",
-	"Table.Extended", "Request.Extras", "verb.optional", "Plan.positions", "clientKind.positions", "clientKind.scanned",
-	"File.MaxDown", "Plan.watchesRepeat", "Plan.currentReads", "Plan.writes", "Role.Except", "Role.User", "verb.sorts",
+	"Role.Inspection", "File.LaterPOSIX", "File.Progress", "Role.Formed", "ClientKind.Formed",
+	"File.Snapshots", "Plan.TTL", "Plan.AlwaysExpires",
+	"Plan.Isolation", "Plan.WatchesSkip", "Role.LeadsTerm", "Role.LeadsWith",
+	"Table.Extended", "Request.Extras", "Verb.Optional", "Plan.Positions", "ClientKind.Positions", "ClientKind.Scanned",
+	"File.MaxDown", "Plan.WatchesRepeat", "Plan.currentReads", "Plan.writes", "Role.Except", "Role.User", "Verb.Sorts",
 	"Role.NoFailover", "Role.NoLeader", "File.LeaderOnlyByLog",
 }
+
+// formerFields has the texts of deleted fields, by the field that followed them.
+var formerFields = map[string][]string{"Table.Extended": {"false", "false"}}
 
 // Spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.
 func Spell(v reflect.Value) string { return spellWithout(v, slices.Concat(placeFields, reportFields)) }
@@ -47,6 +50,7 @@ func spellWithout(v reflect.Value, skipped []string) string {
 	case reflect.Struct:
 		for field, value := range v.Fields() {
 			name := v.Type().Name() + "." + field.Name
+			parts = append(parts, formerFields[name]...)
 			if !slices.Contains(skipped, name) && !(slices.Contains(laterFields, name) && value.IsZero()) {
 				parts = append(parts, spellWithout(value, skipped))
 			}

@@ -231,7 +231,7 @@ func (s *Shard) replay(r *Replayed) error {
 // The store then leads from the old name to the new one.
 func (s *Shard) rename(r *Replayed, file *scenarios.SeedFile, res *scenarios.Result) {
 	v, isRenamed := oldnames.Find(r.Identity, res.Violations)
-	if !isRenamed || !campaign.HasOldNames(file) {
+	if !isRenamed || !oldnames.MayBeOld(file.Case.Options.Run.Behaviour, r.Identity) {
 		return
 	}
 	past := map[string][]string{nameOf(v): {r.Identity}}

@@ -12,7 +12,7 @@ import (
 
 // HasOldNames reports whether a seed file is from a release whose names package oldnames translates.
 func HasOldNames(f *scenarios.SeedFile) bool {
-	return f.Case.Options.Run.Behaviour < oldnames.NextBehaviour
+	return oldnames.MayBeOld(f.Case.Options.Run.Behaviour, f.Expect.Identity)
 }
 
 // Rename takes the violations of a run of a seed file. If one is its finding under today's name, f gets that name.

@@ -21,6 +21,7 @@ func TestAnOlderFileReproducesUnderTodaysName(t *testing.T) {
 		{4, "failed", "TestOther", Another},
 		{4, "panicked", "TestOther", Different},
 		{oldnames.NextBehaviour, "failed", "TestSuite/a", Another},
+		{6, "failed", "TestSuite/a", Another},
 	} {
 		f := &scenarios.SeedFile{Case: new(scenarios.Case)}
 		f.Case.Options.Run.Behaviour = c.behaviour

@@ -77,6 +77,9 @@ func RecheckFile(ctx context.Context, c shrink.Config, f *scenarios.SeedFile) (*
 		c.IsRenamed = func(v checker.Violation) bool { return oldnames.MayBe(c.Identity, v) }
 	}
 	now, err := shrink.Recheck(ctx, c, f.Expect.Similar)
+	if lines := f.Explicit(); err == nil && lines != nil && now.Answer() == shrink.Fixed {
+		err = searchLines(ctx, c, lines, now)
+	}
 	if now == nil {
 		return now, err
 	}
@@ -95,6 +98,16 @@ func RecheckFile(ctx context.Context, c shrink.Config, f *scenarios.SeedFile) (*
 		now.Weaker = scenario.Tested(c.Identity).LooseFor(c.Signature)
 	}
 	return now, err
+}
+
+// searchLines looks for the finding near the recorded lines of a file, because its seed may choose other faults today.
+func searchLines(ctx context.Context, c shrink.Config, lines *scenarios.Case, now *shrink.Comparison) error {
+	c.Case = lines
+	near, err := shrink.Recheck(ctx, c, now.Before)
+	if near != nil && near.Found != nil {
+		now.Found, now.Fresh = near.Found, scenarios.Share{Failed: 1, Runs: now.Fresh.Runs + near.Now.Runs + near.Fresh.Runs}
+	}
+	return err
 }
 
 // IsOnlyEdited reports whether a user has changed the case of a file, and not its programs.

@@ -132,11 +132,11 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 //
 // If only the recorded lines of a file show its finding, and no longer its random faults, they become the case of f.
 func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOptions, hang time.Duration) (*Replayed, error) {
-	listed := *f
-	listed.Case, listed.Recorded = f.Explicit(), nil
-	if listed.Case == nil || f.Expect.Verdict != scenarios.Violation {
+	if !MayNeedLines(f) {
 		return k.replay(cat, f, o, hang)
 	}
+	listed := *f
+	listed.Case, listed.Recorded = f.Explicit(), nil
 	unwatched := o
 	isWatched := o.Tracer != nil || o.Narrator != nil || o.Until != "" // the user must see only one run
 	if isWatched {
@@ -153,6 +153,11 @@ func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenar
 		return r, err
 	}
 	return k.replay(cat, f, o, hang)
+}
+
+// MayNeedLines reports whether Replay can give a file its recorded lines as its case.
+func MayNeedLines(f *scenarios.SeedFile) bool {
+	return len(f.Recorded) > 0 && f.Expect.Verdict == scenarios.Violation
 }
 
 func (k *Known) replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOptions, hang time.Duration) (*Replayed, error) {
