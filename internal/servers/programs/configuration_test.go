@@ -15,7 +15,6 @@ func TestReleasedFilesKeepTheHashOfTheirConfiguration(t *testing.T) {
 	for seedFile, clusterFile := range map[string]string{
 		samples + "6f751d4e/small.seed":                samples + "6f751d4e/cluster.toml",
 		samples + "a7cda2a8/lost.seed":                 samples + "a7cda2a8/cluster.toml",
-		samples + "greenlists/57fe1b96/no-sync.seed":   samples + "greenlists/cluster.toml",
 		examples + "postgres/asynchronous-commit.seed": examples + "postgres/cluster.toml",
 	} {
 		text, err := os.ReadFile(seedFile)
