@@ -229,6 +229,9 @@ func (p *Process) read(c *call, o *open) int64 {
 		}
 		return c.Result
 	}
+	if p.parksRead(c, o) {
+		return later
+	}
 	n := p.readInto(c, o, b, -1)
 	p.put(c.Args[1], b[:max(n, 0)])
 	return n

@@ -26,6 +26,7 @@ var modes = map[string]func(){
 	"unknown":     func() { syscall.Sethostname([]byte("other")) },
 	"unknown-raw": func() { raw(9999, 0, 0) },
 	"notify":      notify,
+	"ask":         askForWork,
 	"identity":    showID,
 	"remap":       remap,
 	"maps":        showOrderOfMaps,
