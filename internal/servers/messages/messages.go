@@ -27,6 +27,9 @@ type Message struct {
 	Positions  []Involved
 	Server     string // the last one that an operation has asked
 
+	// Only the client of package requests sets this, in its first message: it does nothing during a Wait.
+	OnlySleeps bool `json:",omitempty"`
+
 	// Only the client of package requests sets these, at the end of an operation.
 	Advice string // a sentence on the key of cluster.toml that would cover the answer; "" if one does
 

@@ -19,6 +19,7 @@ type message struct {
 	report
 	Operations []string `json:",omitempty"`
 	Name       string   `json:",omitempty"` // of a server
+	OnlySleeps bool     `json:",omitempty"` // during a Wait, so the simulator may do that in its place
 }
 
 type reply struct {
@@ -45,7 +46,7 @@ func Run(caller Caller) error {
 	}
 	c.reportsWhole = true
 	out, in := json.NewEncoder(device), json.NewDecoder(device)
-	m := message{Version: version, report: report{Is: "run"}, Operations: slices.Sorted(maps.Keys(c.Operations))}
+	m := message{Version: version, report: report{Is: "run"}, Operations: slices.Sorted(maps.Keys(c.Operations)), OnlySleeps: true}
 	if c.Operator != nil {
 		m.Operations = append(c.Operator.Operations(), SettleMembers)
 		c.order = func(action string, server Server) { // an error of the device ends the loop below

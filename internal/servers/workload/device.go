@@ -27,8 +27,8 @@ const (
 	maxLine = 8 << 20 // bytes of a message
 )
 
-// Open opens a device for a process. It returns nil if the path is not one of the workload. A device never
-// makes its process wait. The engine must let ftruncate succeed on it, which the Antithesis SDK calls.
+// Open opens a device for a process. It returns nil if the path is not one of the workload. A read of a
+// device always has its reply. The engine must let ftruncate succeed on it, which the Antithesis SDK calls.
 func (w *Workload) Open(proc sim.ProcID, path string) linux.Description {
 	d := &device{workload: w, proc: proc}
 	switch path {
@@ -54,6 +54,7 @@ type device struct {
 	lines       int  // that the process has written
 	owesOutcome bool // of an operation
 	responder   responder
+	pause       pause
 	pending     *judge.Started // the last one, if the run has a Diversion
 }
 
@@ -80,7 +81,7 @@ func (d *device) Room() int { return maxLine - len(d.in) }
 // Read implements linux.Description.
 func (d *device) Read(p []byte) (int, linux.Errno) {
 	n := copy(p, d.out)
-	d.out = d.out[n:]
+	d.out, d.pause.length = d.out[n:], 0
 	return n, 0
 }
 
@@ -105,12 +106,14 @@ func (d *device) answer(line []byte) {
 		// The program sleeps until the run has ended. If it got an error, its exit would look like a failure.
 		r = messages.Reply{Wait: time.Hour}
 	}
+	d.notePause(r)
 	d.out = append(r.AppendTo(d.out), '\n')
 }
 
 // replyTo returns an error if the line is not a right message.
 func (d *device) replyTo(line []byte) (messages.Reply, error) {
 	m, err := messages.Parse(line)
+	d.pause.take(&m)
 	switch {
 	case d.workload.mistake != nil:
 		return messages.Reply{}, nil
