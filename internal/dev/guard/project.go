@@ -274,7 +274,7 @@ var table = []room{
 	}},
 	{name: "internal/servers/children", floor: 6, below: 5, imports: []string{"internal/crash/dump", "internal/engine/native", "internal/servers/journal", "internal/servers/nemesis"}},
 	{name: "internal/servers/steps", floor: 6, below: 5, imports: []string{
-		"internal/servers/clusterfile", "internal/servers/exits", "internal/servers/journal", "internal/servers/output", "internal/servers/requests",
+		"internal/engine/cache", "internal/servers/clusterfile", "internal/servers/exits", "internal/servers/journal", "internal/servers/output", "internal/servers/requests",
 		"internal/crash/logs", "internal/engine/linux/...", "internal/engine/native",
 	}},
 	{name: "internal/servers/bulkcost", floor: 6, imports: []string{"sim", "internal/servers/clusterfile"}},

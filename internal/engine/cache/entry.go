@@ -16,7 +16,7 @@ import (
 )
 
 // Entry is a value in the user's cache. It only saves time, so it has no errors. The zero value keeps nothing.
-type Entry[T any] struct{ file string }
+type Entry[T any] struct{ file, kind string }
 
 // EntryOf returns the entry for a key, which must not contain pointers. Each build of the running program has its own
 // entries, because other code, such as another overlay or checker, may compute another value.
@@ -34,7 +34,7 @@ func EntryOf[T any](kind string, key ...any) Entry[T] {
 	if err != nil {
 		return Entry[T]{}
 	}
-	return Entry[T]{filepath.Join(folder, "value")}
+	return Entry[T]{file: filepath.Join(folder, "value"), kind: kind}
 }
 
 // ownHash reads the running program, even if a newer one has replaced its file. It fails outside Linux.
@@ -71,4 +71,11 @@ func (e Entry[T]) Save(value *T) {
 	}
 	sum := sha256.Sum256(data.Bytes())
 	_ = realfile.Replace(e.file, append(data.Bytes(), sum[:]...)) // without it, the next command only takes longer
+}
+
+// LimitKind is Limit for all entries of the same kind.
+func (e Entry[T]) LimitKind(size int64) {
+	if e.file != "" {
+		Limit(filepath.Dir(filepath.Dir(e.file)), e.kind+"-", size)
+	}
 }

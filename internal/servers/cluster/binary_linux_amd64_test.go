@@ -52,6 +52,40 @@ func TestBinaryLosesWritesOnlyWithoutSyncs(t *testing.T) {
 	play(t, serverInC(t, `"sync"`, `"lazy"`), faults...).ends(t, "LIN/not-linearizable", "")
 }
 
+func TestSecondCommandTakesThePreparedDisk(t *testing.T) {
+	const secret = "value-of-a-secret-variable"
+	withSecret := []string{"[[step]]", "[[step]]\nenv = { TOKEN = '" + secret + "' }"}
+	first, second, third := serverInC(t, withSecret...), serverInC(t, withSecret...), serverInC(t, withSecret...)
+	folder := t.TempDir()
+	t.Setenv("XDG_CACHE_HOME", folder)
+	want := play(t, first).Digest
+	entries, _ := filepath.Glob(filepath.Join(folder, "raftsim/entries/disk-*/value"))
+	if len(entries) == 0 {
+		t.Fatal("the cache has no disk")
+	}
+	if content, err := os.ReadFile(entries[0]); err != nil || strings.Contains(string(content), secret) {
+		t.Errorf("the cache has the secret (%v)", err)
+	}
+	// A command that runs the step replaces the file.
+	runsStep := func(s *System) bool {
+		before, _ := os.Stat(entries[0])
+		if play(t, s).Digest != want {
+			t.Error("the run has another digest")
+		}
+		after, _ := os.Stat(entries[0])
+		return !os.SameFile(before, after)
+	}
+	if runsStep(second) {
+		t.Error("the second command runs the step again")
+	}
+	if err := os.WriteFile(entries[0], []byte(strings.Repeat("damage", 100)), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if !runsStep(third) {
+		t.Error("a damaged entry stays")
+	}
+}
+
 func TestBinaryNamesTheFilesThatItLacks(t *testing.T) {
 	const want = `to include: "share"`
 	s := serverInC(t, `["share"]`, "[]")

@@ -5,20 +5,17 @@ package steps
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"hash/fnv"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/engine/linux/system"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/output"
 	"raftsim/sim"
 )
 
@@ -41,42 +38,14 @@ type Command struct {
 	Advice func() string
 }
 
-// FirstDisks has the last result of each command of a binary. The seed of the run has no part in it, so later runs can use it.
-// Several runs may use it at once.
-type FirstDisks struct{ bySlot sync.Map }
-
-type slot struct {
-	step   *clusterfile.Step
-	server sim.ProcID
-}
-
-type firstDisk struct {
-	inputs  [sha256.Size]byte
-	made    []system.File
-	printed output.Printed
-}
-
 // RunAlone runs a command, and keeps what it captures. It returns the files that all commands so far have made.
 func (s *Schedule) RunAlone(c Command, kept *FirstDisks) ([]system.File, error) {
 	seed := fnv.New64a()
 	fmt.Fprintln(seed, c.Server, c.Disks, slices.Index(s.file.Steps, c.Step))
 	c.Machine.Seed = seed.Sum64()
-	inputs := sha256.Sum256(fmt.Appendf(nil, "%s %d %q %q %v %v", c.Program.Hash, c.Machine.Seed, c.Machine.Args, c.Machine.Env, c.Given, c.Made))
-	place := slot{step: c.Step, server: c.Server}
-	isKept := c.Program.Binary != "" // a program in Go counts its coverage in each run
-	var disk firstDisk
-	if isKept {
-		stored, _ := kept.bySlot.Load(place)
-		disk, _ = stored.(firstDisk)
-	}
-	if disk.inputs != inputs {
-		disk = firstDisk{inputs: inputs}
-		if err := c.run(&disk); err != nil {
-			return nil, err
-		}
-		if isKept {
-			kept.bySlot.Store(place, disk)
-		}
+	disk, err := kept.result(c)
+	if err != nil {
+		return nil, err
 	}
 	return disk.made, s.capture(c.Step, c.Server, &disk.printed)
 }
