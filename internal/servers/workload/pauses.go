@@ -1,14 +1,12 @@
 package workload
 
-// The engine can sleep and ask again in the place of an idle client (native/pauses.go). The goroutine of the client then stays
-// in its read. Package simclient holds a lock during that read, which other goroutines need for their messages. They may still be at work
-// just after an operation, so such a client sleeps its first pause itself.
+// The engine can sleep and ask again in the place of an idle client (native/pauses.go). It does so only for the built-in client.
+// In a program with package simclient, other goroutines need the lock that the reader holds, and fewer sleeps can change their order.
 
 import (
 	"fmt"
 	"time"
 
-	"raftsim/internal/servers/bulk"
 	"raftsim/internal/servers/messages"
 )
 
@@ -16,20 +14,18 @@ import (
 type pause struct {
 	length     time.Duration // of the unread reply, if the engine may sleep it
 	version    int           // of the last message
-	hasSlept   bool          // the last message has followed a sleep
 	onlySleeps bool          // see messages.Message
 }
 
 func (p *pause) take(m *messages.Message) {
-	p.version, p.hasSlept = m.Version, m.Is == "next"
+	p.version = m.Version
 	p.onlySleeps = p.onlySleeps || m.OnlySleeps
 }
 
-// notePause takes a reply before the device has it. The bulk clients share a process, and close connections before they sleep.
+// notePause takes a reply before the device has it.
 func (d *device) notePause(r messages.Reply) {
 	d.pause.length = 0
-	isIdle := d.pause.hasSlept || d.pause.onlySleeps
-	if isIdle && len(d.out) == 0 && d.workload.mistake == nil && !bulk.IsClient(d.proc) {
+	if d.pause.onlySleeps && len(d.out) == 0 && d.workload.mistake == nil {
 		d.pause.length = r.Wait
 	}
 }
