@@ -213,3 +213,16 @@ func TestEachHundredSeedsHaveEachFamily(t *testing.T) {
 		}
 	}
 }
+
+func TestANewRareFamilyGetsItsTurn(t *testing.T) {
+	f, added := fileWith(t, ""), Family{Name: "added", percent: 25}
+	turns := 0
+	for seed := range uint64(len(inTurn)) {
+		if Of(f, seed, WayOf(f, seed)).hasTurn(added) {
+			turns++
+		}
+	}
+	if turns == 0 {
+		t.Error("no seed of a whole round has the family")
+	}
+}

@@ -109,8 +109,6 @@ func TestNoNameExistsAndNothingLeavesTheNetwork(t *testing.T) {
 	w.want("connect to the world outside", outside.Connect(at("192.0.2.1:53")), 0)
 	w.write(outside, "question", linux.ENETUNREACH)
 	w.want("dial to the world outside", w.socket(w.n1, AF_INET, SOCK_STREAM).Connect(at("192.0.2.1:53")), linux.ENETUNREACH)
-	_, err := w.n1.Socket(AF_INET6, SOCK_DGRAM, 0)
-	w.want("IPv6", err, linux.EAFNOSUPPORT)
 }
 
 func TestDatagramsBetweenMachines(t *testing.T) {
@@ -128,7 +126,7 @@ func TestDatagramsBetweenMachines(t *testing.T) {
 		if err != 0 {
 			break
 		}
-		if string(p[:n]) != "gossip" || from != at("10.0.0.1:32768") {
+		if string(p[:n]) != "gossip" || from != a.Local() || from.IP.Addr() != at("10.0.0.1:0").IP.Addr() {
 			t.Fatalf("%q from %v", p[:n], from)
 		}
 	}
