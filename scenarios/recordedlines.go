@@ -58,7 +58,7 @@ func (p *fileParser) parseRecorded(v *sim.Vocabulary, f *SeedFile) error {
 		}
 		d, err := v.ParseLine(strings.TrimSpace(text))
 		if err != nil {
-			return p.fail(at, "%v, or delete all lines that begin with %q", err, recordedComment)
+			return p.fail(at, "%v. The file also works without its lines that begin with %q", err, recordedComment)
 		}
 		f.Recorded = append(f.Recorded, d)
 	}

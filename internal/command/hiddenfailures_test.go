@@ -128,7 +128,8 @@ func TestKnownEntriesOfTests(t *testing.T) {
 	simrun(t, cli.ExitPass, test+"Crash|Waits")
 	simrun(t, cli.ExitViolation, test+"Timer|Crash|Waits", "a late timer")
 
-	writeKnown("rule = 'TEST/failed'\ndetail = 'not supported yet'", "rule = 'TEST/panicked'", "finding = 'TEST/stuck'")
+	writeKnown("rule = 'TEST/failed'\ndetail = 'not supported yet'", "rule = 'TEST/panicked'",
+		"finding = 'TEST/stuck: TestHangA: does not end, in mine'", "finding = 'TEST/stuck: TestHangB: does not end, in mine'")
 	simrun(t, cli.ExitPass, test+"TestTable", "; 2001 completed tests,")
 	simrun(t, cli.ExitViolation, test+"TestTable|Commit", "a committed entry is lost")
 	simrun(t, cli.ExitPass, test+"PanicsTable|FreshDisk", "; 5 completed tests,")

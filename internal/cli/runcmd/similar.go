@@ -142,6 +142,9 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 	if s == nil || r.Outcome != campaign.CannotTell && r.Outcome != campaign.PassesNow {
 		return nil
 	}
+	if r.Outcome == campaign.PassesNow && campaign.IsOnlyEdited(a.Catalogue(), file) {
+		all = append(all, "The case passes with your edit of the file. The program has not changed, so this is not a fix.")
+	}
 	if s.Unclear > 0 {
 		all = append(all, fmt.Sprintf("Not counted: %s without a verdict, or without evidence.", layout.Counted(uint64(s.Unclear), "similar run")))
 	}
