@@ -1,6 +1,6 @@
 package versions
 
-// Files from before the option run.behaviour have these lines. Two of them select the search. The others turned on what every run
+// Files from before the option run.behaviour have these lines. Three of them select its behaviour. The others turned on what every run
 // has today, so they only need to parse.
 
 import (
@@ -43,8 +43,10 @@ func Specs() []sim.Spec {
 	}
 }
 
-// Selecting returns the purposes of the lines that select the search. A recorded case must keep them.
-func Selecting() []sim.Purpose { return []sim.Purpose{purposeTriggers, purposeSearch} }
+// Selecting returns the purposes of the lines that select the behaviour. A recorded case must keep them.
+func Selecting() []sim.Purpose {
+	return []sim.Purpose{purposeTriggers, purposeDrawnClock, purposeSearch}
+}
 
 // CheckLine returns an error if a line names a version of the search that this program lacks.
 func CheckLine(d sim.Disturbance) error {

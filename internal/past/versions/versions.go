@@ -34,6 +34,7 @@ func Of(k Keys) behaviour.Behaviour {
 		Version:        k.Version,
 		Runtime1:       k.Runtime < 2,
 		OuterGodebug:   k.Revision == 0,
+		FixedClock:     k.Version == 0 && k.valueOf(purposeDrawnClock) == 0,
 		Formed:         k.valueOf(behaviour.PurposeFormed) != 0, // no version implies it, because a small case may have no acknowledged write
 		Elections:      search >= 2,
 		FamiliesInTurn: search >= 2,

@@ -44,10 +44,10 @@ func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
 		keys Keys
 		want behaviour.Behaviour
 	}{
-		{Keys{}, behaviour.Behaviour{Runtime1: true, OuterGodebug: true}},
-		{Keys{Runtime: 1, Lines: switches[:1]}, behaviour.Behaviour{Runtime1: true, OuterGodebug: true, Triggers: true}},
-		{Keys{Runtime: 2}, behaviour.Behaviour{OuterGodebug: true}},
-		{Keys{Runtime: 2, Revision: 1}, behaviour.Behaviour{}},
+		{Keys{}, behaviour.Behaviour{Runtime1: true, OuterGodebug: true, FixedClock: true}},
+		{Keys{Runtime: 1, Lines: switches[:1]}, behaviour.Behaviour{Runtime1: true, OuterGodebug: true, FixedClock: true, Triggers: true}},
+		{Keys{Runtime: 2}, behaviour.Behaviour{OuterGodebug: true, FixedClock: true}},
+		{Keys{Runtime: 2, Revision: 1}, behaviour.Behaviour{FixedClock: true}},
 		{Keys{Runtime: 2, Revision: 2, Lines: switches}, calm},
 		{Keys{Runtime: 2, Revision: 2, Lines: append(switches, lineOf(purposeSearch, 2))}, search2},
 		{Keys{Runtime: 2, Revision: 2, Lines: append(switches, lineOf(purposeSearch, 3))}, search3},

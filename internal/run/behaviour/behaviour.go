@@ -34,6 +34,7 @@ type Behaviour struct {
 
 	Runtime1     bool // the programs have the first overlay of Go's runtime
 	OuterGodebug bool // a release lacks its own GODEBUG defaults; three cases of the examples need that
+	FixedClock   bool // the wall clocks begin at one time in each run; nine cases of the examples need that
 	Formed       bool // faults begin when the cluster has formed, and the run ends a timeout after its last response
 
 	// The search.

@@ -19,6 +19,9 @@ func (w *world) setClocks(schedule int64) {
 	}
 	w.clocksAreSet = true
 	defer w.noteClocks()
+	if w.switches.FixedClock {
+		return
+	}
 	words := sim.KnobWords(uint64(schedule), "clock")
 	forward := int64(words.Below(uint64(latestClock)))
 	for _, n := range w.nodes {

@@ -51,7 +51,7 @@ func TestTheLinesOfOlderCasesChangeNothing(t *testing.T) {
 	s := systemOf(t, "log-id")
 	without := play(t, s, restart)
 	without.wrote(t, "n1", "reads /proc: true")
-	if with := play(t, s, restart, "kernel-files = yes", "new-boot = yes", "new-id n1 t2 = yes", "drawn-clock = yes"); with.Digest != without.Digest {
+	if with := play(t, s, restart, "kernel-files = yes", "new-boot = yes", "new-id n1 t2 = yes"); with.Digest != without.Digest {
 		t.Error("the lines have changed the run")
 	}
 }

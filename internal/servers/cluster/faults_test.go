@@ -65,9 +65,12 @@ func TestFaultsBite(t *testing.T) {
 func TestScheduleDrawsTheClock(t *testing.T) {
 	s := systemOf(t, "tells-time")
 	timeWith := func(lines ...string) string { return play(t, s, lines...).first(t, "n2", kind.Log, "the time is").Text }
-	const one, other = "schedule n1 t1 = 1", "schedule n1 t1 = 2"
-	if a, b := timeWith(one), timeWith(other); a == b {
+	const drawn, one, other = "drawn-clock = yes", "schedule n1 t1 = 1", "schedule n1 t1 = 2"
+	if a, b := timeWith(drawn, one), timeWith(drawn, other); a == b {
 		t.Errorf("with both schedules, %s", a)
+	}
+	if a, b := timeWith(one), timeWith(other); a != b {
+		t.Errorf("an older case must keep its clock: %q, and %q", a, b)
 	}
 }
 
