@@ -3,8 +3,9 @@ package recordfile
 import (
 	"bytes"
 	"encoding/json/jsontext"
-	"hash/maphash"
 	"strconv"
+
+	"github.com/cespare/xxhash/v2"
 
 	"raftsim/scenarios/record"
 	"raftsim/sim"
@@ -15,8 +16,7 @@ import (
 type eventReader struct {
 	line   bytes.Buffer
 	tokens jsontext.Decoder
-	isOdd  bool // it gives up on this line
-	seed   maphash.Seed
+	isOdd  bool             // it gives up on this line
 	recent [1 << 12]decoded // by a hash of their JSON
 }
 
@@ -105,7 +105,7 @@ func (r *eventReader) value() any {
 
 // shared decodes a string or a list, unless a recent event has the same one.
 func (r *eventReader) shared(json jsontext.Value) *decoded {
-	d := &r.recent[maphash.Bytes(r.seed, json)%uint64(len(r.recent))]
+	d := &r.recent[xxhash.Sum64(json)%uint64(len(r.recent))]
 	if d.json == string(json) {
 		return d
 	}

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"hash/maphash"
 	"io"
 	"io/fs"
 	"os"
@@ -129,7 +128,6 @@ type parser struct {
 }
 
 func (p *parser) parse(file io.Reader) (*record.Record, error) {
-	p.reader.seed = maphash.MakeSeed()
 	var mistake error // the first one; a later byte that is not text explains more
 	number := 0
 	for line, err := range textLines(p.name, file) {

@@ -3,7 +3,6 @@ package recordfile
 import (
 	"bytes"
 	"errors"
-	"hash/maphash"
 	"os"
 	"path/filepath"
 	"strings"
@@ -155,7 +154,7 @@ func TestFieldsMayHaveAnyOrder(t *testing.T) {
 // The quick reader of events either gives up on a line, or finds what package json finds.
 func TestBothReadersAgree(t *testing.T) {
 	line := strings.Split(written(t), "\n")[2]
-	reader := eventReader{seed: maphash.MakeSeed()}
+	var reader eventReader
 	var got record.Event
 	if !reader.read([]byte(line), &got) {
 		t.Errorf("the quick reader gives up on %s", line)
