@@ -82,16 +82,17 @@ stage_full() {
 # A package belongs to the last of these folders that holds it, and otherwise to the part "others".
 parts_test() {
 	printf '%s\n' others checker raft sim internal/engine internal/servers internal/dev scenarios \
-		internal/tools/{mutants,mutants/auto} scenarios/{hosted,hosted/hashicorp,hosted/examples}
+		internal/tools/{mutants,mutants/auto} scenarios/hosted/hashicorp
 }
 
 # stage_test PART runs the long forms of the tests, except those of the three packages that the next stages have.
+# Below scenarios/hosted, only the module hashicorp has long forms.
 stage_test() {
 	install_c_tools
 	has_browser || true
-	modules+=("${examples[@]}")
+	modules=($(printf '%s\n' "${modules[@]}" | grep -vxE 'scenarios/hosted(/simclient)?'))
 	in_modules go list -find -f '{{.Dir}}' ./... >"$work/folders"
-	folders_of_part "$1" <"$work/folders" | grep -vxE 'internal/(command|dev/pagetest|dev/grid)' | on_each_core test_package
+	folders_of_part "$1" <"$work/folders" | on_each_core test_package
 }
 
 folders_of_part() {
@@ -100,7 +101,7 @@ folders_of_part() {
 	while read -r folder; do
 		folder=${folder#"$PWD"/} last=others
 		for part in $parts; do [[ $folder/ != "$part"/* ]] || last=$part; done
-		[ "$last" != "$1" ] || echo "$folder"
+		[[ $last != "$1" || $folder =~ ^internal/(command|dev/pagetest|dev/grid)$ ]] || echo "$folder"
 	done
 }
 
@@ -137,7 +138,7 @@ follow_pages() {
 
 # sweeps prints the tests of package grid that give a correct server many seeds.
 sweeps() {
-	awk -F'[ (]' '/^func / { test = $2 } /mustPass\(|testlevel\.Size\(/ && test ~ /^Test/ && !seen[test]++ { print test }' internal/dev/grid/*_test.go
+	awk -F'[ (]' '/^func / { test = $2 } /mustPass\(|testlevel\.(Size|Cases)\(/ && test ~ /^Test/ && !seen[test]++ { print test }' internal/dev/grid/*_test.go
 }
 
 parts_promises() { sweeps | grep -vxE 'TestGrid|TestWatches' && fractions 3 | sed 's|^|TestWatches/|' && echo others; }

@@ -23,8 +23,9 @@ if [[ ${1:-} == -h || ${1:-} == --help ]]; then
 	exit
 fi
 
-passes= # the folder with a file for each stage that has passed; empty if the script remembers nothing
+passes= # the folder with a file for each stage that has passed, which holds its times; empty if the script remembers nothing
 checked_commit=
+script=$0 # the command that repeats the stages whose names follow it
 at_once=1 # the number of stages that run side by side; above 1, a stage prints its output when it ends
 
 # remember_passes SCRIPT lets run_stages leave out the stages that have passed for this commit, with this Go.
@@ -37,6 +38,8 @@ remember_passes() {
 	mkdir -p "$passes"
 	echo "commit $checked_commit; to repeat the stages that have passed, delete ${passes%/*}"
 }
+
+pass_of() { echo "$passes/${1//\//-}"; }
 
 is_checked_commit() { [ "$(git rev-parse HEAD)" = "$checked_commit" ] && [ -z "$(git status --porcelain --untracked-files=normal)" ]; }
 
@@ -58,8 +61,8 @@ run_stages() {
 	for name in "$@"; do
 		wait_for_fewer_jobs "$at_once"
 		[ -z "$passes" ] || is_checked_commit || interrupted=1
-		if [ -n "$passes" ] && [ -e "$passes/$name" ]; then
-			echo "$name 0 0 0 passed earlier" >>"$common/table"
+		if [ -n "$passes" ] && [ -e "$(pass_of "$name")" ]; then
+			echo "$name $(grep . "$(pass_of "$name")" || echo 0 0 0) passed earlier" >>"$common/table"
 		elif [ -n "$interrupted" ]; then
 			echo "$name 0 0 0 not run" >>"$common/table"
 		elif [ "$at_once" = 1 ]; then
@@ -74,13 +77,13 @@ run_stages() {
 	uniq "$common/skipped"
 	failed=$(printf '%s\n' "$@" | grep -vxFf <(awk '$5 == "passed" || $5 == "skipped" { print $1 }' "$common/table") | paste -sd' ' -) || true
 	if [ -n "$failed" ]; then
-		echo "FAILED after ${SECONDS}s. To repeat: $0 $failed"
+		echo "FAILED after ${SECONDS}s. To repeat: $script $failed"
 		exit 1
 	elif [ -n "$passes" ] && [ -s "$common/skipped" ]; then
-		echo "INCOMPLETE after ${SECONDS}s: install what the skipped checks need, and run $0 again"
+		echo "INCOMPLETE after ${SECONDS}s: install what the skipped checks need, and run $script again"
 		exit 3
 	fi
-	for name in "${stages[@]}"; do [ -z "$passes" ] || [ -e "$passes/$name" ] || unchecked+=("$name"); done
+	for name in "${stages[@]}"; do [ -z "$passes" ] || [ -e "$(pass_of "$name")" ] || unchecked+=("$name"); done
 	echo "PASSED in ${SECONDS}s${unchecked[0]:+, but these stages have not passed on this commit: ${unchecked[*]}}"
 }
 
@@ -95,6 +98,7 @@ check_stage() {
 	{ time run_stage "$name" 2>&3 3>&-; } 3>&2 2>"$work/time"
 	code=$?
 	set -e
+	times=$(grep -xE '[0-9]+ [0-9]+ [0-9]+' "$work/time") || times='0 0 0' # after a signal, the shell may print no times
 	if [ -n "$interrupted" ]; then
 		result="FAILED: ended by a signal or the time limit"
 	elif [ -n "$passes" ] && ! is_checked_commit; then
@@ -105,10 +109,9 @@ check_stage() {
 		result="skipped a check"
 	else
 		result=passed
-		[ -z "$passes" ] || touch "$passes/$name"
+		[ -z "$passes" ] || echo "$times" >"$(pass_of "$name")"
 	fi
 	echo "    $result"
-	times=$(grep -xE '[0-9]+ [0-9]+ [0-9]+' "$work/time") || times='0 0 0' # after a signal, the shell may print no times
 	echo "$name $times $result" >>"$common/table"
 	cat "$RAFTSIM_SKIPPED" >>"$common/skipped"
 	rm -rf "$work" || true # an interrupted program may still write there

@@ -98,7 +98,7 @@ func TestRunsNameTheirExemptions(t *testing.T) {
 	cat := unthemed(t)
 	runner := NewRunner(cat)
 	for _, tc := range exemptRuns {
-		if tc.long && !testlevel.Long() {
+		if tc.long && !testlevel.Night() {
 			continue
 		}
 		res, err := runner.Run(caseWith(t, cat, tc.scenario, tc.seed, tc.set), RunOptions{})

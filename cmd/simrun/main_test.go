@@ -53,7 +53,7 @@ func TestScripts(t *testing.T) {
 			return err
 		},
 		Condition: func(name string) (bool, error) {
-			holds, known := map[string]bool{"full": testlevel.Full(t), "long": testlevel.Long()}[name]
+			holds, known := map[string]bool{"full": testlevel.Full(t), "long": testlevel.Night()}[name]
 			if !known {
 				return false, fmt.Errorf("unknown condition %q", name)
 			}

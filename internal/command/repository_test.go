@@ -186,7 +186,7 @@ func TestExportedTest(t *testing.T) {
 	simrun(t, cli.ExitInconclusive, "replay arm.seed --search 10", "cannot tell (before: not measured")
 	must(0, os.Remove("sim/arm_test.go"))
 	edit(serverFile, syncs, syncsNot)
-	if testlevel.Long() {
+	if testlevel.Night() {
 		fails("(LIN/not-linearizable), step")
 	}
 	delayStart()

@@ -85,7 +85,10 @@ func TestGridOfFailingTests(t *testing.T) {
 	enterModule(t, map[string]string{"grid_test.go": text, "second/grid_test.go": text})
 	compileOnce(t)
 	const sampleOdds = 53 // a prime, so that the sample has each mode, failure and slot
-	odds, cells, tried := testlevel.Size(sampleOdds, 1), 0, 0
+	odds, cells, tried := sampleOdds, 0, 0
+	if testlevel.Night() {
+		odds = 1
+	}
 	for _, mode := range gridModes {
 		if !testlevel.InPart(t, mode.layout+" "+mode.flags) {
 			continue

@@ -102,3 +102,34 @@ func TestNightsKeepTheirResultsAcrossCommits(t *testing.T) {
 		}
 	}
 }
+
+func TestSmallFormGoesOnAndIsNoPassOfTheNight(t *testing.T) {
+	testlevel.Costly(t, "makes several small nights")
+	folder, state := smallProject(t), t.TempDir()
+	const (
+		once = "exec .ci/nightly --once"
+		// prepare lets the piece a print its level, and b run the command in $SECOND.
+		prepare = `echo 'echo level $RAFTSIM_NIGHTLY' >a; echo 'eval "${SECOND:-}"' >b; git add -A; ` + commit + "; "
+	)
+	for _, step := range []struct {
+		name, script, ran string
+		code              int
+		shows             string // a regular expression
+	}{
+		{name: "interrupted", script: prepare + "SECOND='kill $$' " + once, ran: "a b", code: 1, shows: `(?s)level once.*To repeat: \S*.ci/nightly --once one/b one/c`},
+		{name: "it goes on", script: `sed -i 's/.*/9 5 2/' .git/raftsim-passed/*/once-*/one-a; ` + once, ran: "b c", shows: `9s +7s +one/a +passed earlier`},
+		{name: "all have passed", script: once, shows: "PASSED"},
+		{name: "the night knows nothing of it", script: ".ci/nightly --status", shows: `No night has run here.*\s+3 of 3 pieces`},
+		{name: "changes without a commit", script: "touch new; " + once, code: 2, shows: "without changes"},
+		{name: "a named piece runs again, also with changes", script: once + " one/c", ran: "c"},
+		{name: "an unknown name", script: once + " two", code: 2, shows: `"two" must be a piece`},
+	} {
+		log := filepath.Join(t.TempDir(), "log")
+		output, code := bash(folder, step.script, "RAFTSIM_NIGHT="+state, "LOG="+log, "RAPID_SEED=")
+		ran, _ := os.ReadFile(log) // it is missing if no piece ran
+		hasRun := slices.Equal(strings.Fields(string(ran)), strings.Fields(step.ran))
+		if code != step.code || !hasRun || !regexp.MustCompile(step.shows).MatchString(output) {
+			t.Fatalf("%s: exit code %d after %q, want %d after %q, and %q:\n%s", step.name, code, ran, step.code, step.ran, step.shows, output)
+		}
+	}
+}

@@ -110,30 +110,41 @@ func (c call) selects(name string) bool {
 	return matches(strings.Split(c.run, "/")) && !isSkipped
 }
 
+// mustRunOnce wants one call that runs a whole test, or one for each of its parts.
+func mustRunOnce(t *testing.T, calls []call, folder, test string) {
+	t.Helper()
+	var parts []string
+	for _, c := range calls {
+		if c.folder == folder && c.selects(test) {
+			parts = append(parts, c.part)
+		}
+	}
+	isWhole := slices.Equal(parts, []string{""})
+	hasAllParts := len(parts) > 1
+	for i := range parts {
+		hasAllParts = hasAllParts && slices.Contains(parts, fmt.Sprint(i+1, "-of-", len(parts)))
+	}
+	if !isWhole && !hasAllParts {
+		t.Errorf("%s of %s must run once, but runs in the parts %q", test, folder, parts)
+	}
+}
+
 var (
-	testName = regexp.MustCompile(`^(Test\w+)\(t \*testing\.T\)`)
-	longForm = regexp.MustCompile(`testlevel\.(Long|Size)\(|rapid\.Check\(|fixedseed\.|pagetest\.Check\(`)
+	testName  = regexp.MustCompile(`^(Test\w+)\(t \*testing\.T\)`)
+	nightOnly = regexp.MustCompile(`testlevel\.(Night|Cases)\(|pagetest\.Check\(`)
+	longForm  = regexp.MustCompile(`testlevel\.(Long|Size)\(|rapid\.Check\(|fixedseed\.|` + nightOnly.String())
 )
+
+// isLeftToRun reports whether the night leaves out those tests of a folder that have no long form. .ci/run has all of them.
+func isLeftToRun(folder string) bool {
+	isBelow := func(top string) bool { return strings.HasPrefix(folder+"/", top+"/") }
+	return folder == "internal/command" || isBelow("scenarios/hosted") && !isBelow("scenarios/hosted/hashicorp")
+}
 
 func TestEachLongTestRunsOnce(t *testing.T) {
 	testlevel.Costly(t, "lists the packages of all modules")
-	calls := callsOf(t, "test command manual promises grid")
-	runsOnce := func(folder, test string) {
-		var parts []string
-		for _, c := range calls {
-			if c.folder == folder && c.selects(test) {
-				parts = append(parts, c.part)
-			}
-		}
-		isWhole := slices.Equal(parts, []string{""})
-		hasAllParts := len(parts) > 1
-		for i := range parts {
-			hasAllParts = hasAllParts && slices.Contains(parts, fmt.Sprint(i+1, "-of-", len(parts)))
-		}
-		if !isWhole && !hasAllParts {
-			t.Errorf("%s of %s must run once, but runs in the parts %q", test, folder, parts)
-		}
-	}
+	const stages = "test command manual promises grid"
+	night, small := callsOf(t, stages), callsOf(t, "--once "+stages)
 	check(t, fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err == nil && (entry.Name() == "testdata" || name == ".git" || name == "tools") { // tools has no long tests
 			return fs.SkipDir
@@ -145,20 +156,24 @@ func TestEachLongTestRunsOnce(t *testing.T) {
 		for function := range strings.SplitSeq(string(text), "\nfunc ") {
 			folder, test, isLong := path.Dir(name), testName.FindStringSubmatch(function), longForm.MatchString(function)
 			switch {
-			case test == nil && isLong && folder == "internal/command":
-				t.Errorf("%s: a helper has a long form, so the stage command may lack its tests", name)
+			case test == nil && isLong && isLeftToRun(folder):
+				t.Errorf("%s: a helper has a long form, so the night may lack its tests", name)
 			case test == nil, test[1] == "TestCommandsOfTheGuides": // its pages follow below
-			case folder == "internal/command" && !isLong: // .ci/run has all of such a test
+			case isLeftToRun(folder) && !isLong:
 			case folder == "internal/dev/pagetest" && !strings.Contains(function, "testlevel."):
 			default:
-				runsOnce(folder, test[1])
+				mustRunOnce(t, night, folder, test[1])
+				if nightOnly.MatchString(function) {
+					mustRunOnce(t, small, folder, test[1])
+				}
 			}
 		}
 		return err
 	}))
+	mustRunOnce(t, small, "internal/dev/grid", "TestGrid")
 	pages, _ := filepath.Glob(root + "/docs/*/*.md") // the pattern is valid
 	for _, page := range pages {
-		runsOnce("internal/dev/pagetest", "TestCommandsOfTheGuides/"+filepath.Base(page))
+		mustRunOnce(t, night, "internal/dev/pagetest", "TestCommandsOfTheGuides/"+filepath.Base(page))
 	}
 }
 

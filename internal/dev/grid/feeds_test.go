@@ -56,7 +56,7 @@ heartbeats = ["tick"]`
 // feed is a cluster.toml for the server in testdata/feed.
 type feed struct {
 	name, promise, client string
-	bugs                  []string // only the long form has more than the first
+	bugs                  []string // only the night has more than the first
 }
 
 func TestWatchesOfAReplicatedServer(t *testing.T) {
@@ -71,7 +71,7 @@ func TestWatchesOfAReplicatedServer(t *testing.T) {
 	} {
 		t.Run(f.name, func(t *testing.T) {
 			f.mustPass(t, source)
-			for _, bug := range f.bugs[:testlevel.Size(1, len(f.bugs))] {
+			for _, bug := range testlevel.Cases(1, f.bugs) {
 				f.mustFail(t, source, bug)
 			}
 		})

@@ -55,7 +55,7 @@ func cells() (all []cell) {
 				column = append(column, cell{bug: b, setup: s})
 			}
 		}
-		if !testlevel.Long() {
+		if !testlevel.Night() {
 			column = []cell{column[i%len(column)]}
 		}
 		all = append(all, column...)
@@ -133,7 +133,7 @@ func (k *knownList) get(t *testing.T, c cell) string {
 			}
 			text += entry
 		}
-		if !testlevel.Long() && c.whyPasses() == "" {
+		if !testlevel.Night() && c.whyPasses() == "" {
 			break
 		}
 	}

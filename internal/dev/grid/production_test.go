@@ -147,7 +147,7 @@ func TestRepliesOfGRPC(t *testing.T) {
 
 func TestEtcdWithoutGo(t *testing.T) {
 	buildsServers(t)
-	if !testlevel.Long() {
+	if !testlevel.Night() {
 		t.Skip("the build of etcd takes minutes; RAFTSIM_NIGHTLY=1 runs it")
 	}
 	var out bytes.Buffer

@@ -68,7 +68,7 @@ func newCaseRunner(t *testing.T, file *clusterfile.File) caseRunner {
 func TestEachMistakeOfAnApplicationDoesHarm(t *testing.T) {
 	enterRoot(t)
 	for _, s := range must(selectSuites([]string{"hkv", "ekv"})) {
-		for _, bug := range s.bugs[1:testlevel.Size(2, len(s.bugs))] {
+		for _, bug := range testlevel.Cases(1, s.bugs[1:]) {
 			name := filepath.Join(benchData, "cases", s.name, bug+".seed")
 			files, flags := programs.TakeFlag(flagsIn(name), programs.FlagCluster)
 			args, _ := programs.TakeFlag(flags, programs.FlagServerArg)

@@ -162,7 +162,7 @@ func TestCommandsOfThePage(t *testing.T) {
 		t.Run(fmt.Sprintf("%d mended/%s", s.mended, strings.Join(s.args, " ")), func(t *testing.T) {
 			args := s.args
 			if args[0] == "campaign" {
-				if !testlevel.Long() {
+				if !testlevel.Night() {
 					args = s.namedRunOnly()
 				}
 				args = append(args, "--shrink", "0") // the page leaves out the smaller cases

@@ -15,7 +15,7 @@ import (
 
 // Options say how to run commands. With the zero value, all commands run as the page has them.
 type Options struct {
-	// Long reports whether a command takes so long that it runs only if [testlevel.Long].
+	// Long reports whether a command takes so long that it runs only if [testlevel.Night].
 	Long func(command string) bool
 	// CampaignFlags are added to each command with the word "campaign", such as "--shrink 0". They must
 	// not change the stated result. Such a command also gets --out with a temporary folder.
@@ -54,7 +54,7 @@ func Check(t *testing.T, name, folder string, opts Options) {
 			continue
 		}
 		found = true
-		if opts.Long != nil && opts.Long(c.text) && !testlevel.Long() {
+		if opts.Long != nil && opts.Long(c.text) && !testlevel.Night() {
 			t.Logf("%s:%d runs only in the long form: %s", name, c.line, c.text)
 			continue
 		}

@@ -78,7 +78,7 @@ func TestCommandsOfTheGuides(t *testing.T) {
 	for name, blocks := range guideCommands(t) {
 		g := guides[name]
 		t.Run(filepath.Base(name), func(t *testing.T) {
-			if !g.isShort && !testlevel.Long() {
+			if !g.isShort && !testlevel.Night() {
 				t.Skip(".ci/nightly manual follows this page")
 			}
 			if _, err := exec.LookPath(cmp.Or(g.needs, "bash")); err != nil {

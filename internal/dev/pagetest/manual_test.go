@@ -78,7 +78,7 @@ func leftOut(command string) string {
 	switch {
 	case strings.HasPrefix(command, "go test ./... "):
 		return ".ci/run runs it"
-	case needsEtcd(command) && !testlevel.Long():
+	case needsEtcd(command) && !testlevel.Night():
 		return ".ci/nightly runs it"
 	}
 	return ""

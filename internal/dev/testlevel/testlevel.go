@@ -1,8 +1,9 @@
-// Package testlevel tells a test how much to do. Only tests import it. There are three levels:
+// Package testlevel tells a test how much to do. Only tests import it. There are four levels:
 //
-//	go test            the short forms, without the tests that build programs or drive a browser
-//	RAFTSIM_FULL=1     the short forms of all tests: .ci/run
-//	RAFTSIM_NIGHTLY=1  the long forms of all tests: .ci/nightly
+//	go test               the short forms, without the tests that build programs or drive a browser
+//	RAFTSIM_FULL=1        also those tests: .ci/run
+//	RAFTSIM_NIGHTLY=once  also the tests and cases that only the night has, with the sizes of the short forms: .ci/nightly --once
+//	RAFTSIM_NIGHTLY=1     the long forms of all tests: .ci/nightly
 package testlevel
 
 import (
@@ -13,11 +14,11 @@ import (
 	"testing"
 )
 
-// Full reports whether the test makes its costly checks too. It does if RAFTSIM_FULL is 1, or if [Long].
+// Full reports whether the test makes its costly checks too. It does if RAFTSIM_FULL is 1, or if [Night].
 // Otherwise its name goes into the file RAFTSIM_LEFT_OUT, from which .ci/run takes the tests that it must run again.
 func Full(t testing.TB) bool {
 	t.Helper()
-	if os.Getenv("RAFTSIM_FULL") == "1" || Long() {
+	if os.Getenv("RAFTSIM_FULL") == "1" || Night() {
 		return true
 	}
 	test, _, _ := strings.Cut(t.Name(), "/")
@@ -61,6 +62,18 @@ func addLine(t testing.TB, path, line string) {
 	if _, err := file.WriteString(line + "\n"); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// Night reports whether tests make the checks that only the night has. They do if RAFTSIM_NIGHTLY is "once", or if [Long].
+// Call it in the function of the test, because .ci/once.sh selects the tests by that call.
+func Night() bool { return os.Getenv("RAFTSIM_NIGHTLY") == "once" || Long() }
+
+// Cases returns all cases if [Night], and else the first few. Call it in the function of the test, too.
+func Cases[Case any](few int, all []Case) []Case {
+	if Night() {
+		return all
+	}
+	return all[:few]
 }
 
 // Long reports whether tests make their long sweeps. They do if RAFTSIM_NIGHTLY is 1.

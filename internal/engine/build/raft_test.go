@@ -131,7 +131,7 @@ func TestALibraryWithoutANodeIsNotListed(t *testing.T) {
 }
 
 func TestHooksFitTheReleases(t *testing.T) {
-	if !testlevel.Long() {
+	if !testlevel.Night() {
 		t.Skip("this test downloads and compiles many releases")
 	}
 	const oldMetrics, oldProtobuf = "github.com/armon/go-metrics@v0.4.1", "github.com/golang/protobuf@v1.5.4"

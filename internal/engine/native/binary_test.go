@@ -73,7 +73,7 @@ func TestCopiedProgramRunsWithoutGo(t *testing.T) {
 func TestToolchains(t *testing.T) {
 	testlevel.Costly(t, "builds programs")
 	toolchains := []string{goEnv(t, "GOTOOLCHAIN")}
-	if testlevel.Long() {
+	if testlevel.Night() {
 		toolchains = append(toolchains, "go1.26.8")
 	}
 	for _, toolchain := range toolchains {

@@ -38,7 +38,7 @@ const flakySeeds = 10
 func TestSuites(t *testing.T) {
 	testlevel.Costly(t, "builds programs")
 	suites := []suite{{name: "suite", source: build.Source{Dir: "testdata/suite"}}}
-	if testlevel.Long() {
+	if testlevel.Night() {
 		suites = append(suites, longSuites...)
 	}
 	for _, s := range suites {

@@ -91,7 +91,7 @@ func TestExamples(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if !testlevel.Long() || f.Servers[0].Builds[0].Binary != "" { // the stage packages of .ci/nightly installs and runs those
+			if !testlevel.Night() || f.Servers[0].Builds[0].Binary != "" { // the stage packages of .ci/nightly installs and runs those
 				return
 			}
 			run := runnerOf(t, file)

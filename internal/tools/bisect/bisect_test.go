@@ -155,7 +155,7 @@ func TestFind(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			build := once
-			if testlevel.Long() || tc.name == "another violation at the good commit" {
+			if testlevel.Night() || tc.name == "another violation at the good commit" {
 				build = goBuild
 			}
 			module, commits := repository(t, tc.outcomes)

@@ -82,7 +82,7 @@ func TestSmallerCaseWithoutAFile(t *testing.T) {
 // A run that does not end is a finding with a seed file, and the campaign continues. This holds for
 // a run with endless events, and for one that never returns.
 func TestHangingRunsAreFindings(t *testing.T) {
-	if testlevel.Long() {
+	if testlevel.Night() {
 		hangingRunsAreFindings(t) // the clock of synctest would stand still during the busy run
 		return
 	}
@@ -90,7 +90,10 @@ func TestHangingRunsAreFindings(t *testing.T) {
 }
 
 func hangingRunsAreFindings(t *testing.T) {
-	hanging := uint64(testlevel.Size(1, 2)) // the busy run keeps a core busy until it is stopped
+	hanging := uint64(1)
+	if testlevel.Night() {
+		hanging++ // the busy run keeps a core busy until it is stopped
+	}
 	base := scenarios.Builtin()[0].Make
 	block := make(chan struct{})
 	defer close(block)
@@ -101,7 +104,7 @@ func hangingRunsAreFindings(t *testing.T) {
 		if seed == 2 {
 			c.Options.Cluster.Nodes = 7
 		}
-		if seed == 3 && testlevel.Long() {
+		if seed == 3 && testlevel.Night() {
 			c.Options.Run.Window = 10 * time.Hour
 			c.Options.Run.MaxSteps = 1 << 40
 		}

@@ -153,7 +153,7 @@ func TestLeader(t *testing.T) {
 	if m.Value("servers redirect", "redirects") == 0 || m.Value("followers forward", "redirects") != 0 {
 		t.Error("redirects are not where they belong")
 	}
-	if testlevel.Long() {
+	if testlevel.Night() {
 		sameAgain(t, m)
 	}
 }

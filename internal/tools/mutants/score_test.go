@@ -122,7 +122,7 @@ func TestEditsApply(t *testing.T) {
 // Only the long form builds the whole program.
 func TestMutantIsCaught(t *testing.T) {
 	c, changed, controlRuns := tinyConfig(t, tree(t, tiny), tinyDiff(`"calm"`)), "p/a.go", uint64(7)
-	if testlevel.Long() {
+	if testlevel.Night() {
 		c, changed, controlRuns = config(t), "raft/election.go", ControlRuns
 		c.Patches = []string{filepath.Join(c.Source, "testdata", "mutants", "E25.patch")}
 	}
@@ -192,7 +192,7 @@ source: s
  	switch {
 `
 	c := config(t)
-	if !testlevel.Long() {
+	if !testlevel.Night() {
 		c.Source = tree(t, map[string]string{
 			"go.mod":                "module raftsim\n\ngo 1.24\n",
 			"raft/quorum/quorum.go": "package quorum\n\nfunc majority(m []int) int {\n\tneed := len(m)/2 + 1\n\tswitch {\n\t}\n\treturn need\n}\n",
@@ -490,7 +490,7 @@ func TestMissedBugHasItsGoTest(t *testing.T) {
 	if _, err := prepare(c); err != nil {
 		t.Fatal(err)
 	}
-	if testlevel.Long() {
+	if testlevel.Night() {
 		if r, err := Score(context.Background(), c); err != nil || !r.OK() {
 			t.Errorf("%+v, %v", r, err)
 		}

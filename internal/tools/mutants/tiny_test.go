@@ -94,7 +94,7 @@ func TestChangeIsBuiltIn(t *testing.T) {
 		{name: "no modules", env: map[string]string{"GO111MODULE": "off"}},
 		{name: "another system", env: map[string]string{"GOOS": "plan9", "GOARCH": "386"}},
 	}
-	for _, tc := range cases[:testlevel.Size(1, len(cases))] {
+	for _, tc := range testlevel.Cases(1, cases) {
 		t.Run(tc.name, func(t *testing.T) {
 			root := filepath.Join(tree(t, nil), "a tree")
 			for name, text := range tiny {
@@ -173,7 +173,7 @@ func TestSeveralScenarios(t *testing.T) {
 		if !slices.EqualFunc(hunts, want, func(h hunt, outcome string) bool { return strings.HasPrefix(outcome, h.scenario+" ") }) {
 			t.Errorf("--scenario %q: the hunts are %+v", flag, hunts)
 		}
-		if !testlevel.Long() {
+		if !testlevel.Night() {
 			continue
 		}
 		if r, err = Score(context.Background(), c); err != nil || !slices.Equal(outcomes(r), want) || r.OK() != (flag == "") {
@@ -191,7 +191,7 @@ func TestMutantDoesNotCompile(t *testing.T) {
 		{tinyDiff("\"\"\n+import \"os\""), "p/a.go:5:1: syntax error: imports must appear before other declarations"},
 		{"diff --git a/p/a.go b/p/a.go\n--- a/p/a.go\n+++ /dev/null\n@@ -1,4 +0,0 @@\n-package p\n-\n-// Broken is empty.\n-const Broken = \"\"\n", "raftsim/p: no non-test Go files in "},
 	}
-	for _, tc := range cases[:testlevel.Size(1, len(cases))] {
+	for _, tc := range testlevel.Cases(1, cases) {
 		c := tinyConfig(t, root, strings.Replace(tc.diff, "-3,2 +3,2", "-3,2 +3,"+map[bool]string{true: "3", false: "2"}[strings.Contains(tc.diff, "import")], 1))
 		c.Scenario = "mixed,crashes"
 		r, err := Score(context.Background(), c)

@@ -50,7 +50,7 @@ func play(t *testing.T, rec *record.Record) *browsertest.Chromium {
 func TestCauseOfMutant(t *testing.T) {
 	var c *browsertest.Chromium
 	others := "At index 502, n1 had members n1 n2 n3 n4."
-	if testlevel.Long() {
+	if testlevel.Night() {
 		c = browser(t)
 		c.Open(writeWith(t, &view.Page{Title: "N04", Request: guest.Request{Scenario: "mixed", Seed: "116"}}, withN04(t)), 1440, 900, false)
 		c.Wait("document.querySelector('.server.broken')")

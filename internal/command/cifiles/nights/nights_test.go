@@ -196,7 +196,7 @@ func TestGitLab(t *testing.T) {
 		return w.check(g.night(), filepath.Join(g.artifacts["simrun-report"], work)).Findings
 	}
 	g.search("1-15")
-	g.whole = testlevel.Long() // the machines have different folders, but need the same build
+	g.whole = testlevel.Night() // the machines have different folders, but need the same build
 	g.list(morning(want{code: 1, nights: 1, runs: 15, findings: `"put new"`, says: "THE STORE WAS LOST"})...)
 	if pages := must(filepath.Glob(filepath.Join(g.artifacts["simrun-report"], work, "store/nights/*/page-*"))); g.whole != (pages != nil) {
 		t.Errorf("pages in the store: %q", pages)

@@ -252,7 +252,7 @@ func TestResume(t *testing.T) {
 	if excused == 0 || again.CountExcused("p") != excused || again.Count("", NotSeen)+excused != want.Count("", NotSeen) {
 		t.Errorf("%d excused, %d counted", excused, again.CountExcused("p"))
 	}
-	if !testlevel.Long() {
+	if !testlevel.Night() {
 		return
 	}
 	// A larger budget is another question, but a caught mutant stays caught.
