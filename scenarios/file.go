@@ -185,6 +185,9 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 	for _, d := range c.Overrides {
 		overrides = append(v.AppendLine(overrides, d), '\n')
 	}
+	if f.Expect.Verdict == Unstated { // a run that did not end has its lines until then
+		overrides = f.appendLines(overrides, v, "// recorded:")
+	}
 	sections := []txtar.File{{Name: sectionCase, Data: head}, {Name: sectionOverrides, Data: overrides}}
 	if f.Expect.Verdict != Unstated {
 		expect, err := tomlfile.Encode(expectFile{

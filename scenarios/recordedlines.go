@@ -31,15 +31,20 @@ func (f *SeedFile) appendRecorded(expect []byte, v *sim.Vocabulary, head, overri
 		return expect
 	}
 	expect = comment{name: checksumComment, value: checksumOf(string(head), string(overrides))}.appendTo(expect, "\n")
+	return f.appendLines(expect, v, recordedComment)
+}
+
+// appendLines appends a comment for each recorded line, if the file needs them.
+func (f *SeedFile) appendLines(text []byte, v *sim.Vocabulary, name string) []byte {
 	if !f.Case.Base.Noisy || !f.Case.Options.hasRealServers() {
-		return expect
+		return text
 	}
 	lines := slices.Clone(f.Recorded)
 	sim.SortDisturbances(lines)
 	for _, d := range slices.CompactFunc(lines, func(a, b sim.Disturbance) bool { return a.Key == b.Key }) {
-		expect = comment{name: recordedComment, value: v.Line(d)}.appendTo(expect, "\n")
+		text = comment{name: name, value: v.Line(d)}.appendTo(text, "\n")
 	}
-	return expect
+	return text
 }
 
 // parseRecorded sets SeedFile.IsEdited and SeedFile.Recorded.

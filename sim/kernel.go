@@ -75,6 +75,8 @@ type StoppedError struct {
 	Where string // what the system under test was running; "" if unknown
 	Test  string // the Go tests that were running, as in checker.Violation.Test
 	Tests string // the Go tests that had begun, as in checker.Violation.Tests
+
+	Recorded []Disturbance // until the stop; only real servers list them
 }
 
 func (e *StoppedError) Error() string {

@@ -43,19 +43,22 @@ func TestReleasedIdentitiesLeadToTheNewOnes(t *testing.T) {
 	const log, snapshot = "CRASH/program-ended: exit code 1: cannot go on: no log", "CRASH/program-ended: exit code 1: cannot go on: no snapshot"
 	const campaign = "--cluster . campaign calm --workers 1 --shrink 0 "
 	simrun(t, cli.ExitViolation, "replay old.seed --search 0", "old.seed: reproduced")
-	simrun(t, cli.ExitPass, campaign+"--seeds 1-8 --store store --night 2026-12-28 --known known.toml -v", "known.toml:1 is broad: it has the name of an earlier version", log, snapshot)
+
+	// The old entry of the exits cannot be translated, and would hide each new one.
+	simrun(t, cli.ExitViolation, campaign+"--seeds 1-8 --store store --night 2026-12-28 --known known.toml -v", "known.toml:1 has a name of an older release", log, snapshot)
 
 	var report struct {
 		Store struct {
 			Findings []struct{ Identity, State string }
 		}
 	}
-	must(0, json.Unmarshal([]byte(simrun(t, cli.ExitPass, "report store --format json")), &report))
+	must(0, json.Unmarshal([]byte(simrun(t, cli.ExitViolation, "report store --format json")), &report))
 	var got []string
 	for _, f := range report.Store.Findings {
 		got = append(got, f.State+" "+f.Identity)
 	}
-	want := []string{"known CRASH/assertion-without-name: журнал цел", "known " + log, "known " + snapshot, "known CRASH/program-ended: exit code 1: cannot go on: no журнал"}
+	// The stored case shows which exit the old night had.
+	want := []string{"new " + log, "new CRASH/program-ended: exit code 1: cannot go on: no журнал", "known " + snapshot, "known CRASH/assertion-without-name: журнал цел"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -90,6 +93,18 @@ func TestReleasedFilesOfEachSystemKeepTheirResults(t *testing.T) {
 	simrun(t, cli.ExitViolation, night+"2027-01-04", `"outcome": "reproduced"`)
 	simrun(t, cli.ExitViolation, "report store", "Night 2027-01-04", "1 seen before")
 	simrun(t, cli.ExitPass, night+"2027-01-05 --known known.toml", `"outcome": "reproduced"`)
+}
+
+// An older release gave the failures of one test fewer names. Such a guess neither reproduces a bug, nor lets a known entry show a fix.
+func TestAnotherFailureOfAnOldTestIsNeitherItsBugNorAFix(t *testing.T) {
+	buildsServers(t)
+	enterFilesOf(t, "a7cda2a8")
+	test := must(filepath.Glob("*_test.go"))[0]
+	edit(test, `t.Error("the count is wrong")`, `t.Error("the log is empty")`)
+	must(0, os.WriteFile("known.toml", []byte("[[known]]\nreason = 'x'\nrule = 'TEST/failed'"), 0o644))
+	for _, line := range []string{"replay test.seed --search 8", "replay test.seed --search 8 --known known.toml"} {
+		simrun(t, cli.ExitViolation, line, "test.seed: the same rule, but another finding", "this can be the same bug")
+	}
 }
 
 // Commit 6f751d4e has written these files, with run.behaviour 9. Their server is that of enterReleased.

@@ -412,7 +412,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	if err != nil {
 		return nil, err
 	}
-	doubts := slices.Concat(a.doubts(file, r), knownInReplay(r), a.lostRun(file, r, f), a.otherOrigin(file, r))
+	doubts := slices.Concat(a.doubts(file, r), knownInReplay(r), a.lostRun(file, r, f), olderName(file, r), a.otherOrigin(file, r))
 	var commands []campaign.Command
 	switch { // suggest the explicit file for the next command
 	case written != "":
@@ -539,6 +539,15 @@ func allOrNot(missed int, all, not string) string {
 		return all
 	}
 	return fmt.Sprintf("%d of them %s", missed, not)
+}
+
+// olderName returns a sentence if the run may have the finding of an older file under another name.
+func olderName(file *scenarios.SeedFile, r *campaign.Replayed) []string {
+	isOther := r.Outcome == campaign.Another || r.Outcome == campaign.Different
+	if !isOther || !campaign.MayShow(file, r.Result.Violations) {
+		return nil
+	}
+	return []string{"The file has the name of an older release, so this can be the same bug. Compare it with the first lines of the file."}
 }
 
 // otherOrigin returns a sentence if a seed file is from other source or tools than this build.

@@ -132,7 +132,8 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 		return err
 	}
 	isOwnRule := f.rule == file.Expect.Signature
-	if campaign.Rename(file, first.Violations); isOwnRule {
+	campaign.Rename(file, first.Violations)
+	if isOwnRule {
 		f.rule = file.Expect.Signature
 	}
 	identity := a.findingToKeep(path, file, first, f.rule)

@@ -95,7 +95,7 @@ var layers = []struct {
 	{folder: "internal/cli", users: []string{"cmd/simrun/cli"}},
 	{folder: "internal/command", users: []string{"cmd/...", "internal/cli/..."}},
 	{folder: "internal/past/versions", users: []string{"scenarios", "internal/servers/nemesis"}},
-	{folder: "internal/past/runtime1", users: []string{"internal/engine/build"}},
+	{folder: "internal/past/runtime1", users: []string{"internal/engine/build", "internal/engine/native"}},
 	{folder: "internal/gotest", users: []string{"internal/command"}},
 	{folder: "internal/servers", users: []string{"internal/command", "internal/dev/...", "scenarios/servers"}},
 	{folder: "internal/engine", users: []string{
@@ -226,7 +226,7 @@ var table = []room{
 	{name: "internal/engine/cache", floor: 5, imports: []string{"internal/run/realfile"}},
 	{name: "internal/engine/toolchain", floor: 5, imports: []string{"internal/engine/cache"}},
 	{name: "internal/engine/symbols internal/engine/overlay", floor: 5, imports: []string{"internal/engine/abi"}},
-	{name: "internal/past/runtime1", floor: 5, imports: []string{"internal/engine/abi", "internal/engine/overlay"}},
+	{name: "internal/past/runtime1", floor: 5, imports: []string{"internal/engine/abi", "internal/engine/overlay", "internal/engine/symbols"}},
 	{name: "internal/engine/cpuid", floor: 5, imports: []string{"internal/engine/overlay"}},
 	{name: "internal/engine/image", floor: 5, imports: []string{"internal/engine/linux", "internal/engine/linux/system"}},
 	{name: "internal/engine/build", floor: 5, imports: []string{
@@ -235,7 +235,7 @@ var table = []room{
 	}},
 	{name: "internal/engine/native", floor: 5, below: 4, imports: []string{
 		"internal/engine/cpuid", "internal/engine/coverage", "internal/engine/linux/...", "internal/engine/abi", "internal/engine/overlay",
-		"internal/engine/program", "internal/engine/symbols", "internal/engine/image", "internal/run/machinecopy",
+		"internal/engine/program", "internal/engine/symbols", "internal/engine/image", "internal/run/machinecopy", "internal/past/runtime1",
 	}},
 
 	// These are the two systems on the engine.

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"raftsim/internal/engine/symbols"
 )
 
 // wrappers are the packages that make system calls for others, or that only start their code.
@@ -50,7 +52,7 @@ func (ps *places) chain(b *Binary, addresses []uint64) string {
 	}
 	var callers []string
 	for _, f := range slices.Concat(ps.symbols.Frames(addresses)...) {
-		if pkg := packageOf(f.Function); !slices.Contains(wrappers, pkg) {
+		if pkg := symbols.PackageOf(f.Function); !slices.Contains(wrappers, pkg) {
 			callers = append(callers, pkg[:strings.LastIndexByte(pkg, '/')+1]+nameOfFrame(f))
 		}
 	}

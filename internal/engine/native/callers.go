@@ -3,6 +3,8 @@ package native
 import (
 	"slices"
 	"strings"
+
+	"raftsim/internal/engine/symbols"
 )
 
 // Callers is what the few known callers of a place say about its goroutine.
@@ -29,7 +31,7 @@ func (p *Place) Callers() (c Callers) {
 			c.Commutes = commutes(f.Callee()) || commutes(f.Function)
 			c.Compares = strings.Contains(f.Callee(), "CompareAndSwap")
 		}
-		pkg := packageOf(f.Function)
+		pkg := symbols.PackageOf(f.Function)
 		switch {
 		case c.Own.Package != "":
 		case p.from.inAnyModule(pkg):

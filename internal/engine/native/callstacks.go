@@ -126,7 +126,7 @@ func (s *Stack) Checksum() string {
 }
 
 // Name returns the function with the last element of its import path.
-func (c Call) Name() string { return shortName(c.Function) }
+func (c Call) Name() string { return symbols.ShortName(c.Function) }
 
 // String returns a text like "main.put (main.go:74)".
 func (c Call) String() string { return nameOfFrame(c.Frame) }

@@ -7,6 +7,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"raftsim/internal/past/runtime1"
 )
 
 func TestEmptyLoopHasItsLine(t *testing.T) {
@@ -15,7 +17,7 @@ func TestEmptyLoopHasItsLine(t *testing.T) {
 	check(t, err)
 	before, _, _ := strings.Cut(string(source), "\tfor {\n\t}")
 	loop := 1 + strings.Count(before, "\n")
-	lines, err := readLines(b.Path)
+	lines, err := runtime1.ReadLines(b.Path)
 	check(t, err)
 	file, _, _ := lines.PCToLine(lines.LookupFunc("main.spin").Entry)
 	jump, _, err := lines.LineToPC(file, 1)

@@ -38,7 +38,7 @@ func (s *Stack) Calls() (all []Call) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	for _, f := range slices.Concat(ps.symbols.Frames(s.addresses)...) {
-		if pkg := packageOf(f.Function); ps.inAnyModule(pkg) {
+		if pkg := symbols.PackageOf(f.Function); ps.inAnyModule(pkg) {
 			all = append(all, Call{Frame: f, Package: pkg})
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/engine/abi"
 	"raftsim/internal/engine/overlay"
+	"raftsim/internal/engine/symbols"
 )
 
 // Scheduler delays the goroutines of a program that was built with build.Source.Test. It takes the place of Config.AtPlace.
@@ -54,7 +55,7 @@ type Passage struct {
 
 // Function returns the name of the function with which the goroutine began.
 func (p Passage) Function() string {
-	return shortName(p.places.symbols.NameAt(p.start))
+	return symbols.ShortName(p.places.symbols.NameAt(p.start))
 }
 
 // Operation is what a goroutine of a test does at a place.

@@ -273,3 +273,25 @@ func stem(name string) string {
 	}
 	return name
 }
+
+// PackageOf returns the import path in the name of a function, or "" for one that the compiler has made for a type.
+func PackageOf(function string) string {
+	if strings.HasPrefix(function, "go:") || strings.HasPrefix(function, "type:") {
+		return ""
+	}
+	function, _, _ = strings.Cut(function, "[")
+	last := strings.LastIndexByte(function, '/') + 1
+	if end := strings.IndexByte(function[last:], '.'); end >= 0 {
+		return function[:last+end]
+	}
+	return ""
+}
+
+// ShortName returns the name of a function without the folders of its package, and without type arguments.
+func ShortName(function string) string {
+	name := function[strings.LastIndexByte(PackageOf(function), '/')+1:]
+	if before, _, generic := strings.Cut(name, "["); generic {
+		name = before + "[...]" + name[strings.LastIndexByte(name, ']')+1:]
+	}
+	return name
+}

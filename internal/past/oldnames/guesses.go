@@ -11,21 +11,6 @@ import (
 	"raftsim/internal/check/names"
 )
 
-// Find returns the violation of a run that most likely had an old name. It finds none if a violation still has that name.
-func Find(old string, all []checker.Violation) (v checker.Violation, isRenamed bool) {
-	if slices.ContainsFunc(all, func(v checker.Violation) bool { return names.Has(v, old) }) {
-		return v, false
-	}
-	at := slices.IndexFunc(all, func(v checker.Violation) bool { return Covers(old, false, v) })
-	if at < 0 {
-		at = slices.IndexFunc(all, func(v checker.Violation) bool { return MayBe(old, v) })
-	}
-	if at < 0 {
-		return v, false
-	}
-	return all[at], true
-}
-
 const ruleLinearizable, rulePosition = "LIN/not-linearizable", "LIN/wrong-position"
 
 // MayBeOld reports whether a seed file with this run.behaviour can have an old name for its finding. The names of Go tests and of

@@ -3,14 +3,15 @@
 //
 // Many old names stood for several of today's findings, and some came from facts that no run notes any more. So it has two answers:
 //
-//   - [Became] and [Covers] are sure. A known entry needs them, because a guess could hide a new bug.
-//   - [MayBe] also guesses. A stored case needs it, because a missed name would look like a fix.
+//   - [Became], [Covers] and [Stored] are sure. Only they let a known entry cover a violation, or a stored case count as reproduced.
+//   - [MayBe] also guesses. A violation that may be the finding of a stored case never counts as known there, so it prevents a fix.
 package oldnames
 
 import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
@@ -42,7 +43,7 @@ func Became(old, today string) bool {
 	case oldMark == "":
 		return hadNoMarks.MatchString(rule)
 	case rule == ruleEnded:
-		return exitBecame(oldMark, mark)
+		return oldMark == strings.ReplaceAll(mark, ":", "") // the marks of 42a42530 had no colons
 	case rule == ruleFailed, rule == ruleStuck:
 		return testBecame(rule, oldMark, mark)
 	}
@@ -62,6 +63,36 @@ func Covers(old string, isExact bool, v checker.Violation) bool {
 		return Became(old, names.Listed(symptom))
 	}
 	return slices.ContainsFunc(names.Symptoms(v), became) || !isExact && namesWithInput(old, v)
+}
+
+// Stored is the finding of an older seed file.
+type Stored struct {
+	Name string
+	Text string // the part of the file for people, which quotes the violation
+}
+
+// Is reports whether a violation is the stored finding. If the name cannot be translated, the file must quote the violation. Only its
+// letters count, because its times and values change with the run.
+func (s Stored) Is(v checker.Violation) bool {
+	detail := lettersOf(v.Detail)
+	isQuoted := detail != "" && strings.Contains(lettersOf(s.Text), detail)
+	return Covers(s.Name, false, v) || isQuoted && MayBe(s.Name, v)
+}
+
+func lettersOf(text string) string {
+	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) }), "")
+}
+
+// Find returns the violation of a run that is the stored finding. It finds none if a violation still has the old name.
+func (s Stored) Find(all []checker.Violation) (v checker.Violation, isRenamed bool) {
+	if slices.ContainsFunc(all, func(v checker.Violation) bool { return names.Has(v, s.Name) }) {
+		return v, false
+	}
+	at := slices.IndexFunc(all, s.Is)
+	if at < 0 {
+		return v, false
+	}
+	return all[at], true
 }
 
 // hadNoMarks matches the rules whose violations had no mark in 42a42530.
@@ -108,14 +139,6 @@ func responseBecame(old, today string) bool {
 			"a write was lost ", "one server lacks a write", names.DeletedKey)
 	}
 	return hasAnyPrefix(today, starts...)
-}
-
-// onlyExitCode matches the mark that 42a42530 gave to each exit after a structured line of a log.
-var onlyExitCode = regexp.MustCompile(`^exit code \d+$`)
-
-// exitBecame knows the marks of 42a42530, which had no colons.
-func exitBecame(old, today string) bool {
-	return old == strings.ReplaceAll(today, ":", "") || onlyExitCode.MatchString(old) && strings.HasPrefix(today, old+": ")
 }
 
 // bareCall matches the part of a mark after its test, if the failing call has no message.

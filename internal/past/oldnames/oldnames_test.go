@@ -46,7 +46,7 @@ func TestOldNames(t *testing.T) {
 		{"CRASH/assertion-without-name", "CRASH/assertion-without-name: журнал цел", translated},
 		{"LIVE/no-progress", "LIVE/no-progress: without faults", other},
 		{"LIN/own-judge: term-index", "LIN/own-judge: the promise term <= index", guessed},
-		{ended + "exit code 1", ended + "exit code 1: no log", translated},
+		{ended + "exit code 1", ended + "exit code 1: no log", guessed},
 		{ended + "exit code 1", ended + "exit code 12: no log", guessed},
 		{ended + "exit code 2 cannot open segment", ended + "exit code 2: cannot open segment", translated},
 		{ended + "panic lost entry, in main.open", ended + "panic: lost entry, in main.open", translated},
@@ -75,16 +75,16 @@ func TestOldNames(t *testing.T) {
 	}
 }
 
-func TestFindPrefersTheSameNameAndThenASureOne(t *testing.T) {
+func TestFindNeverGuesses(t *testing.T) {
 	const old = "TEST/failed: TestA: t.Error(err)"
 	guessed, sure := violation("TEST/failed: TestA: t.Fail(), in mine"), violation(old+", in mine")
-	if v, _ := Find(old, []checker.Violation{guessed, sure}); v != sure {
+	if v, _ := (Stored{Name: old}).Find([]checker.Violation{guessed, sure}); v != sure {
 		t.Errorf("got %q", v.Identity())
 	}
-	if v, _ := Find(old, []checker.Violation{guessed}); v != guessed {
+	if v, isRenamed := (Stored{Name: old}).Find([]checker.Violation{guessed}); isRenamed {
 		t.Errorf("got %q", v.Identity())
 	}
-	if v, isRenamed := Find(sure.Identity(), []checker.Violation{guessed, sure}); isRenamed {
+	if v, isRenamed := (Stored{Name: sure.Identity()}).Find([]checker.Violation{guessed, sure}); isRenamed {
 		t.Errorf("got %q", v.Identity())
 	}
 }
@@ -93,5 +93,16 @@ func TestAGenericFunctionKeepsItsMissingSync(t *testing.T) {
 	v := checker.Violation{MissingSync: checker.MissingSync{Identity: "DUR/missing-sync: the write in main.save", Call: "write"}}
 	if !MayBe("DUR/missing-sync: the write in shape.int]", v) || MayBe("DUR/missing-sync: the write in main.put", v) {
 		t.Error("only the name with type arguments is an old one")
+	}
+}
+
+func TestAGuessNeedsTheQuotationOfItsViolation(t *testing.T) {
+	stored := Stored{Name: "CRASH/program-ended: exit code 1", Text: "Broke: the program ended with exit code 1:\n  time=1.25 err=\"no snapshot\".\n"}
+	for reason, want := range map[string]bool{"no snapshot": true, "no log": false} {
+		v := violation(stored.Name + ": " + reason)
+		v.Detail = `the program ended with exit code 1: time=1.31 err="` + reason + `"`
+		if stored.Is(v) != want {
+			t.Errorf("%s: want %t", reason, want)
+		}
 	}
 }

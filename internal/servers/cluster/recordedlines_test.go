@@ -1,12 +1,16 @@
 package cluster
 
 import (
+	"errors"
+	"math"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
+	"raftsim/sim"
 )
 
 // failingSeedFile returns the file of the first seed that fails, as a campaign writes it before any further run.
@@ -59,5 +63,35 @@ func TestRecordedLinesKeepAFindingThatItsSeedLoses(t *testing.T) {
 	edited := strings.Replace(text, "masks = []", `masks = ["quiet late * *"]`, 1)
 	if file, r := replay(edited); r.Outcome == campaign.Reproduced || !file.IsEdited {
 		t.Errorf("the lines overrule an edit: %v", r)
+	}
+}
+
+// afterQuestions stops a run when it has asked so often.
+type afterQuestions struct{ left atomic.Int64 }
+
+func (a *afterQuestions) Stopped() bool { return a.left.Add(-1) < 0 }
+
+func TestAStoppedRunListsItsFaults(t *testing.T) {
+	cat := catalogueOf(t, systemOf(t, "no-sync", "#faults", "survives = ['power']"))
+	file, err := cat.ParseSeedFile("a.seed", []byte(failingSeedFile(t, cat)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	stop, runner := new(afterQuestions), scenarios.NewRunner(cat)
+	stop.left.Store(math.MaxInt64)
+	mustRun(t, runner, file.Case, scenarios.RunOptions{NoCauses: true, NoRemarks: true, Stop: stop})
+	stop.left.Store((math.MaxInt64 - stop.left.Load()) / 2)
+	_, err = runner.Run(file.Case, scenarios.RunOptions{Stop: stop})
+	stopped, ok := errors.AsType[*sim.StoppedError](err)
+	if !ok {
+		t.Fatal(err)
+	}
+	hang := campaign.HangError{Recorded: stopped.Recorded}
+	text, err := campaign.Text(cat, file.Case, hang.Result(), "a.seed", campaign.Hints{})
+	if err != nil || !strings.Contains(string(text), "\n// recorded: power-at ") {
+		t.Errorf("%v\n%s", err, text)
+	}
+	if back, err := cat.ParseSeedFile("a.seed", text); err != nil || len(back.Case.Overrides) != len(file.Case.Overrides) {
+		t.Errorf("the comments change the case: %v", err)
 	}
 }

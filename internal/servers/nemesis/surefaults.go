@@ -11,17 +11,17 @@ package nemesis
 
 import (
 	"raftsim/faults"
+	"raftsim/internal/past/versions"
 	"raftsim/internal/run/disk"
 	"raftsim/sim"
 )
 
 const (
-	fewKindsOfLines = 8 // without Way.SureFaults, only servers that have logged fewer get these faults
-	sureSyncs       = 4
-	longestBurst    = 8 // of the syncs that belong to one piece of work
-	sureStalls      = 8
-	surePassages    = 6  // of each of these places
-	firstSureSlot   = 50 // above those of the noise, and below firstRoundSlot
+	sureSyncs     = 4
+	longestBurst  = 8 // of the syncs that belong to one piece of work
+	sureStalls    = 8
+	surePassages  = 6  // of each of these places
+	firstSureSlot = 50 // above those of the noise, and below firstRoundSlot
 )
 
 // sureFaults says which of these faults the noise has drawn.
@@ -38,7 +38,7 @@ func (n *Nemesis) beginSureFaults(kindsOfLines int) {
 		return
 	}
 	if !n.draw.SureFaults {
-		n.sure.on = kindsOfLines < fewKindsOfLines
+		n.sure.on = versions.GetsSureFaults(kindsOfLines)
 		return
 	}
 	needsCalm := n.focus.noSureFaults != nil && n.focus.noSureFaults(n)
@@ -103,7 +103,7 @@ func (n *Nemesis) drawSureStall(words *sim.Words) sim.Value {
 		return sim.Value{}
 	}
 	s.counted.places++
-	if !n.draw.SureFaults && (s.stalls == sureStalls || words.Below(2) == 0) {
+	if !n.draw.SureFaults && !versions.DrawsSureStall(words, s.stalls) {
 		return sim.Value{}
 	}
 	if n.draw.SureFaults && words.Between(1, sureStalls+s.counted.places) > sureStalls*3/4 {

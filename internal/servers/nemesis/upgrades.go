@@ -3,6 +3,7 @@ package nemesis
 import (
 	"fmt"
 
+	"raftsim/internal/past/versions"
 	"raftsim/sim"
 )
 
@@ -31,7 +32,6 @@ func upgradeFault() ownFault {
 	}}
 }
 
-// upgradeNoise makes the first slot an upgrade in the first third of the window, and the second one a rollback after that.
 func (n *Nemesis) upgradeNoise() sim.Noise {
 	if !n.file.Upgrades() {
 		return sim.Noise{}
@@ -39,10 +39,9 @@ func (n *Nemesis) upgradeNoise() sim.Noise {
 	if n.draw.EarlyUpgrades {
 		return always(n.drawUpgrade)
 	}
-	return sim.Noise{Chance: sim.Ratio{Num: 3, Den: 4}, Draw: func(words *sim.Words) sim.Value {
-		third, slot := int64(n.config.Faults.Window)/3, int64(n.question.Key.Subject().Ordinal)
-		return sim.Value{N: slot, At: words.Between(slot*third, (2*slot+1)*third), For: max(1, n.downtime(words)/4)}
-	}}
+	window := func() int64 { return int64(n.config.Faults.Window) }
+	slot := func() int64 { return int64(n.question.Key.Subject().Ordinal) }
+	return versions.UpgradeNoise(window, slot, n.downtime)
 }
 
 // drawUpgrade always upgrades, mostly early, because the new build is the one under test. Half of the runs roll it back.

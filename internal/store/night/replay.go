@@ -230,7 +230,7 @@ func (s *Shard) replay(r *Replayed) error {
 // rename gives r today's name of its finding, if its file is from an older release and a run shows that finding.
 // The store then leads from the old name to the new one.
 func (s *Shard) rename(r *Replayed, file *scenarios.SeedFile, res *scenarios.Result) {
-	v, isRenamed := oldnames.Find(r.Identity, res.Violations)
+	v, isRenamed := oldnames.Stored{Name: r.Identity, Text: file.Human}.Find(res.Violations)
 	if !isRenamed || !oldnames.MayBeOld(file.Case.Options.Run.Behaviour, r.Identity) {
 		return
 	}

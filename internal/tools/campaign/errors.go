@@ -50,10 +50,12 @@ type HangError struct {
 	Steps       uint64   // steps before the run was stopped; 0 if it could not be stopped
 	Reached     sim.Time // virtual time when the run was stopped
 	test, tests string   // see sim.StoppedError
+
+	Recorded []sim.Disturbance // see sim.StoppedError
 }
 
 func hangOf(stopped *sim.StoppedError, after time.Duration) *HangError {
-	return &HangError{After: after, Where: stopped.Where, Steps: stopped.Steps, Reached: stopped.At, test: stopped.Test, tests: stopped.Tests}
+	return &HangError{After: after, Where: stopped.Where, Steps: stopped.Steps, Reached: stopped.At, test: stopped.Test, tests: stopped.Tests, Recorded: stopped.Recorded}
 }
 
 func (e *HangError) Error() string {
@@ -73,7 +75,7 @@ func (e *HangError) Error() string {
 // Result returns the result that stands for the run: a violation of BOUND/run-without-end.
 func (e *HangError) Result() *scenarios.Result {
 	v := checker.Violation{Property: checker.Bound, Rule: "run-without-end", Detail: e.Error(), Test: e.test, Tests: e.tests}
-	return &scenarios.Result{Verdict: scenarios.Violation, Signature: v.Signature(), Violations: []checker.Violation{v}}
+	return &scenarios.Result{Verdict: scenarios.Violation, Signature: v.Signature(), Violations: []checker.Violation{v}, Recorded: e.Recorded}
 }
 
 // DefaultHang is the default of the longest time that a run may take on the machine's clock. The

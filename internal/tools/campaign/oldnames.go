@@ -3,6 +3,8 @@ package campaign
 // This file gives today's names to the findings of older seed files.
 
 import (
+	"slices"
+
 	"raftsim/checker"
 	"raftsim/internal/past/oldnames"
 	"raftsim/scenarios"
@@ -17,9 +19,15 @@ func HasOldNames(f *scenarios.SeedFile) bool {
 
 // Rename takes the violations of a run of a seed file. If one is its finding under today's name, f gets that name.
 func Rename(f *scenarios.SeedFile, shown []checker.Violation) {
-	if v, isRenamed := oldnames.Find(f.Expect.Identity, shown); isRenamed && HasOldNames(f) {
+	stored := oldnames.Stored{Name: f.Expect.Identity, Text: f.Human}
+	if v, isRenamed := stored.Find(shown); isRenamed && HasOldNames(f) {
 		f.Expect.Signature, f.Expect.Identity = sim.Printable(v.Signature()), sim.Printable(v.Identity())
 	}
+}
+
+// MayShow reports whether a violation may be the finding of a seed file, under a name that cannot be translated.
+func MayShow(f *scenarios.SeedFile, shown []checker.Violation) bool {
+	return HasOldNames(f) && slices.ContainsFunc(shown, func(v checker.Violation) bool { return oldnames.MayBe(f.Expect.Identity, v) })
 }
 
 // RenameByRecord is Rename for the record of that run.

@@ -15,18 +15,20 @@ func TestAnOlderFileReproducesUnderTodaysName(t *testing.T) {
 	for _, c := range []struct {
 		behaviour  int
 		rule, test string
+		detail     string
 		want       Outcome
 	}{
-		{4, "panicked", "TestSuite/a", Reproduced},
-		{4, "failed", "TestOther", Another},
-		{4, "panicked", "TestOther", Different},
-		{oldnames.NextBehaviour, "failed", "TestSuite/a", Another},
-		{6, "failed", "TestSuite/a", Another},
+		{4, "panicked", "TestSuite/a", "no leader in term 4", Reproduced},
+		{4, "panicked", "TestSuite/a", "no log", Different},
+		{4, "failed", "TestOther", "no leader", Another},
+		{4, "panicked", "TestOther", "no leader", Different},
+		{oldnames.NextBehaviour, "failed", "TestSuite/a", "no leader", Another},
+		{6, "failed", "TestSuite/a", "no leader", Another},
 	} {
-		f := &scenarios.SeedFile{Case: new(scenarios.Case)}
+		f := &scenarios.SeedFile{Case: new(scenarios.Case), Human: "Broke: no leader in term 3."}
 		f.Case.Options.Run.Behaviour = c.behaviour
 		f.Expect = scenarios.Expect{Verdict: scenarios.Violation, Signature: "TEST/failed", Identity: "TEST/failed: TestSuite: suite.go, in mine"}
-		v := checker.Violation{Property: checker.Test, Rule: c.rule, Test: c.test, Mark: c.test + ": no leader, in mine"}
+		v := checker.Violation{Property: checker.Test, Rule: c.rule, Test: c.test, Detail: c.detail, Mark: c.test + ": no leader, in mine"}
 		res := &scenarios.Result{Verdict: scenarios.Violation, Signature: v.Signature(), Violations: []checker.Violation{v}}
 		Rename(f, res.Violations)
 		if got := outcome(f.Expect, res, 0); got != c.want {

@@ -33,7 +33,7 @@ func (r *Replayed) Recheck(ctx context.Context, f *scenarios.SeedFile, c shrink.
 		return nil
 	}
 	own := *r.Result
-	if c.Known != nil {
+	if c.Known != nil && !MayShow(f, own.Violations) {
 		c.Known(&own)
 	}
 	r.ownRunFails = own.Verdict == scenarios.Violation
@@ -66,15 +66,16 @@ func (r *Replayed) Recheck(ctx context.Context, f *scenarios.SeedFile, c shrink.
 // RecheckFile is [shrink.Recheck] for a seed file. An older file has only a hash of its cluster.toml in place of its promises.
 // If that hash has changed, each key counts as weaker that could demand more. With the same programs, any key does.
 func RecheckFile(ctx context.Context, c shrink.Config, f *scenarios.SeedFile) (*shrink.Comparison, error) {
-	if accept := c.Known; accept != nil && f.Expect.Cause != "" {
+	if accept := c.Known; accept != nil {
 		c.Known = func(res *scenarios.Result) {
-			if !has(res, f.Expect.Cause) { // another symptom of it does not show a fix, even if it is known
+			hasCause := f.Expect.Cause != "" && has(res, f.Expect.Cause)
+			if !hasCause && !MayShow(f, res.Violations) { // another symptom or name of the finding shows no fix, even if it is known
 				accept(res)
 			}
 		}
 	}
 	if HasOldNames(f) {
-		c.IsRenamed = func(v checker.Violation) bool { return oldnames.MayBe(c.Identity, v) }
+		c.IsRenamed = oldnames.Stored{Name: c.Identity, Text: f.Human}.Is
 	}
 	now, err := shrink.Recheck(ctx, c, f.Expect.Similar)
 	if lines := f.Explicit(); err == nil && lines != nil && now.Answer() == shrink.Fixed {

@@ -175,7 +175,7 @@ func (k *Known) replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenar
 		return nil, err
 	}
 	Rename(f, res.Violations)
-	if outcome(f.Expect, res, 0) != Reproduced {
+	if outcome(f.Expect, res, 0) != Reproduced && !MayShow(f, res.Violations) {
 		k.Accept(f.Case.Scenario, res, time.Now())
 	}
 	if res.EndedEarly && len(res.Known) > 0 && len(res.Violations) == 0 { // the rest of the run may have one that counts

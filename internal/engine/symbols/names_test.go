@@ -1,4 +1,4 @@
-package native
+package symbols
 
 import "testing"
 
@@ -11,7 +11,7 @@ func TestNamesOfFunctions(t *testing.T) {
 		"gopkg.in/yaml%2ev3.Marshal":          {"gopkg.in/yaml%2ev3", "yaml%2ev3.Marshal"},
 		"type:.eq.go.etcd.io/bbolt.Stats":     {"", "type:.eq.go.etcd.io/bbolt.Stats"},
 	} {
-		if got := [2]string{packageOf(function), shortName(function)}; got != want {
+		if got := [2]string{PackageOf(function), ShortName(function)}; got != want {
 			t.Errorf("%s: got %q, want %q", function, got, want)
 		}
 	}
