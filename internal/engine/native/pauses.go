@@ -13,7 +13,7 @@ import (
 type pauser interface {
 	// Pause returns the time of such a reply that is still unread. It returns 0 if the process must read the reply at once.
 	Pause() time.Duration
-	// SetPause changes that time.
+	// SetPause changes that time, and leaves the sleep to the process.
 	SetPause(time.Duration)
 	// AskAgain drops that reply, and takes the message that the process would write after its sleep.
 	AskAgain()
@@ -40,13 +40,19 @@ func (p *Process) endOfSleep(d time.Duration) int64 {
 	return p.tickBefore(p.tickBefore(p.now)+int64(d)+tick/2) + tick
 }
 
-// parksRead parks a read whose reply only says to sleep. The host knows the times of that sleep only for plain Go.
+// knowsSleep reports whether endOfSleep is exact. A program with C has its own ways to sleep, which differ by microseconds.
+func (p *Process) knowsSleep() bool { return p.isGoProgram() && !p.hasC() }
+
+// waitsForTime reports whether the host has a timer for a call of another thread.
+func (p *Process) waitsForTime() bool { return len(p.sleepers) > 0 || p.nextTimeout() != never }
+
+// parksRead parks a read whose reply only says to sleep.
 func (p *Process) parksRead(c *call, o *open) bool {
 	device, isPauser := o.Description.(pauser)
 	if !isPauser || p.paused.device != nil || device.Pause() == 0 {
 		return false
 	}
-	if c.Caller == 0 || !p.isGoProgram() || p.hasC() || p.binary.Runtime1 {
+	if c.Caller == 0 || p.waitsForTime() || p.binary.Runtime1 {
 		return false
 	}
 	p.paused = pausedRead{device: device, open: o, call: c.SimCall, until: p.endOfSleep(device.Pause())}
@@ -57,34 +63,41 @@ func (p *Process) parksRead(c *call, o *open) bool {
 func (p *Process) playPause(now int64) bool {
 	now = max(now, p.now)
 	p.collect()
-	hasOtherWork := len(p.events) > 0 || len(p.sleepers) > 0 || p.nextTimeout() != never || p.deadline <= now+askingCost
+	hasOtherWork := len(p.events) > 0 || p.waitsForTime() || p.deadline <= now+askingCost
 	if hasOtherWork || now < p.paused.until {
-		p.leaveSleepToGuest()
+		p.leaveSleepToGuest(now)
 		return false
 	}
 	p.began, p.now = now, p.tickBefore(now)+askingCost
 	p.paused.device.AskAgain()
 	if pause := p.paused.device.Pause(); pause > 0 {
 		p.paused.until = p.endOfSleep(pause)
-	} else {
-		p.endPausedRead()
+		return true
 	}
-	return true
+	p.endPausedRead()
+	return p.knowsSleep()
 }
 
 // leaveSleepToGuest lets the guest sleep the rest of its pause, because the reader may hold a lock that other goroutines need.
-// The clock of the guest has not moved yet, so that sleep ends at the same time.
-func (p *Process) leaveSleepToGuest() {
-	rest := p.paused.until - tick - p.tickBefore(p.now)
+// That sleep ends at the same time.
+func (p *Process) leaveSleepToGuest(now int64) {
+	if p.knowsSleep() {
+		now = p.now // the read returns before the clock of the guest moves
+	}
+	rest := p.paused.until - tick - p.tickBefore(now)
 	p.paused.device.SetPause(time.Duration(max(rest, 1)))
 	p.began = p.now
 	p.endPausedRead()
 }
 
-// endPausedRead gives the guest a turn that begins with the return of that read.
+// endPausedRead gives the guest a turn that begins with the return of that read. A thread of C makes the call again in its next turn.
 func (p *Process) endPausedRead() {
 	h, read := p.guest.header, p.paused
 	p.paused, h.Replied = pausedRead{}, 0
+	if !p.knowsSleep() {
+		p.wake(read.call.Caller, abi.SimRetry, 0)
+		return
+	}
 	b := p.buffer(read.call.Args[2])
 	n := outcome(read.open.Read(b))
 	reply := b[:max(n, 0)]

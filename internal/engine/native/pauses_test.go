@@ -19,6 +19,7 @@ type workDevice struct {
 	kernel   *sim.Kernel
 	pauses   int
 	isHidden bool // the host does not learn of the pauses
+	isLeft   bool // this pause, to the guest
 	asked    []sim.Time
 	pause    time.Duration
 }
@@ -32,24 +33,24 @@ func (d *workDevice) Read(b []byte) (int, linux.Errno) {
 	if d.pause == 0 {
 		return copy(b, "work\n"), 0
 	}
-	return copy(b, fmt.Sprintln(d.pause)), 0
+	return copy(b, fmt.Sprintf("%.6fms\n", d.pause.Seconds()*1000)), 0
 }
 
 func (d *workDevice) AskAgain() {
-	d.asked, d.pause = append(d.asked, d.kernel.Now()), 0
+	d.asked, d.pause, d.isLeft = append(d.asked, d.kernel.Now()), 0, false
 	if len(d.asked) <= d.pauses {
 		d.pause = time.Millisecond + time.Duration(len(d.asked))*137 // so the guest rounds in both directions
 	}
 }
 
 func (d *workDevice) Pause() time.Duration {
-	if d.isHidden {
+	if d.isHidden || d.isLeft {
 		return 0
 	}
 	return d.pause
 }
 
-func (d *workDevice) SetPause(pause time.Duration) { d.pause = pause }
+func (d *workDevice) SetPause(pause time.Duration) { d.pause, d.isLeft = pause, true }
 
 // askForWork returns the output of a guest that uses the device, and the number of switches to it.
 func askForWork(t *testing.T, d *workDevice, args ...string) (output string, switches int) {

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/engine/build"
+	"raftsim/internal/engine/linux"
 )
 
 func TestThreadsWithCgo(t *testing.T) {
@@ -64,6 +65,7 @@ func (c *threadsProgram) checkAll() {
 	c.run("alarm", 0).finish(Exit{Code: int(sigAlarm)})
 	c.run("handler", 0).finish(Exit{Code: 2})
 	c.checkMemory()
+	c.checkIdleClient()
 	c.run("publish", 0).finish(Exit{})
 	c.expect(c.places, `(C\.publish .*\n){8}`)
 	c.run("save", 0).finish(Exit{})
@@ -119,5 +121,24 @@ func (c *threadsProgram) expect(text, pattern string) {
 	namesLoader := c.binary.image != nil && strings.Contains(text, ".go:")
 	if namesLoader || !regexp.MustCompile(pattern).MatchString(text) {
 		c.t.Errorf("want %s and no loader, got\n%s", pattern, text)
+	}
+}
+
+// checkIdleClient lets a thread of C ask for work. It must get that at nearly the same time, and with few switches.
+func (c *threadsProgram) checkIdleClient() {
+	ask := func(d *workDevice, part string, exit Exit) (switches int) {
+		w := newWorld(c.t, 1)
+		w.binary, d.kernel = c.binary, &w.run.Kernel
+		w.n1.config.Devices = func(string) linux.Description { return d }
+		w.n1.start(part).finish(exit)
+		return w.worker.pin.turns
+	}
+	for part, exit := range map[string]Exit{"ask": {}, "ask and add": {Code: 1}} {
+		byHost, byGuest := &workDevice{pauses: 200}, &workDevice{pauses: 200, isHidden: true}
+		few, polled := ask(byHost, part, exit), ask(byGuest, part, exit)
+		got, want := byHost.asked[200], byGuest.asked[200]
+		if few+150 > polled || time.Duration(got-want).Abs() > time.Duration(want)/10 {
+			c.t.Errorf("%s: work at %v after %d switches, but at %v after %d if the guest sleeps", part, got, few, want, polled)
+		}
 	}
 }

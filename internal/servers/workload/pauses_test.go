@@ -18,9 +18,6 @@ func TestEngineSleepsOnlyForAnIdleClient(t *testing.T) {
 		if got := d.Pause(); (got > 0) != onlySleeps {
 			t.Errorf("after an operation, with OnlySleeps %v: a pause of %v", onlySleeps, got)
 		}
-		if !onlySleeps {
-			continue
-		}
 		d.AskAgain()
 		if got := d.Pause(); got != messages.RetryPause || b.Mistake() != nil {
 			t.Errorf("after a sleep: a pause of %v (%v)", got, b.Mistake())

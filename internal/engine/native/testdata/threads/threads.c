@@ -132,6 +132,17 @@ NAMED void set_local(void) { pthread_key_t key; pthread_key_create(&key, destroy
 NAMED void crash(void) { *(volatile int *)8 = 1; }
 NAMED void lack(void) { syscall(SYS_kexec_load); }
 
+// ask sleeps as long as a device says, until it has work. The other thread needs its lock.
+NAMED void *ask(void *p) {
+	int device = open("/dev/work", O_RDWR);
+	for (double ms;; usleep(1000 * ms)) {
+		char reply[32] = {0};
+		pthread_mutex_lock(&a), write(device, "next", 4), read(device, reply, sizeof reply - 1), pthread_mutex_unlock(&a);
+		if (sscanf(reply, "%lfms", &ms) != 1) return p;
+	}
+}
+NAMED void *add_later(void *p) { usleep(20500); return add(p); }
+
 void inGo(void);
 
 int run(char *name) {
@@ -147,6 +158,8 @@ int run(char *name) {
 	if (!strncmp(name, "protect", 7)) protect(name[7]);
 	if (!strcmp(name, "claim")) claim_all();
 	if (!strcmp(name, "local")) set_local();
+	if (!strcmp(name, "ask")) ask(0);
+	if (!strcmp(name, "ask and add")) both(ask, add_later);
 	if (!strcmp(name, "crash")) crash();
 	if (!strcmp(name, "lack")) lack();
 #ifdef WITH_GO
