@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -32,7 +33,7 @@ func (o *options) replayAll(ctx context.Context, out io.Writer) (bool, error) {
 
 // replay reports whether a case shows the finding that its file records, and whether a sign of its row fits the run.
 // Like simrun, it takes the version and the flags from the file.
-func (o *options) replay(_ context.Context, s *system, b *bug, out io.Writer) (ok bool, err error) {
+func (o *options) replay(ctx context.Context, s *system, b *bug, out io.Writer) (ok bool, err error) {
 	name := filepath.Join(s.dir, b.Case)
 	build := fmt.Sprint(s.name, flagsIn(name))
 	if o.subjects[build] == nil {
@@ -49,13 +50,11 @@ func (o *options) replay(_ context.Context, s *system, b *bug, out io.Writer) (o
 	if err != nil {
 		return false, err
 	}
-	campaign.Rename(f, r.violations)
-	own := r.violationsOf(f.Expect.Identity)
-	identity, lacks := "", fmt.Sprintf("the run lacks the recorded finding %q", f.Expect.Identity)
-	if len(own) > 0 && len(b.Sign) == 0 {
-		identity = own[0].Identity()
-	} else if len(own) > 0 {
-		identity, lacks, err = firstFit(b.Sign, r, own)
+	identity, lacks, err := r.showsCase(f, b)
+	if identity == "" && err == nil && o.renew {
+		var moved *trial
+		moved, identity, err = subject.findMoved(ctx, f, b, o.similar)
+		r = cmp.Or(moved, r)
 	}
 	if identity == "" {
 		r.complain(out, fmt.Sprintf("%s does not show %s: %s", name, b.ID, lacks))
@@ -63,7 +62,7 @@ func (o *options) replay(_ context.Context, s *system, b *bug, out io.Writer) (o
 	}
 	note := ""
 	if o.renew {
-		note, err = " (renewed)", r.renew(name, identity)
+		note, err = " (renewed)", r.renew(name, identity, r.made != f.Case)
 	} else if r.digest != f.Expect.Digest {
 		note = " (in another run than the recorded one)"
 	}
@@ -71,11 +70,42 @@ func (o *options) replay(_ context.Context, s *system, b *bug, out io.Writer) (o
 	return true, err
 }
 
+// showsCase returns the identity of the finding of a seed file, if the run has it and a sign of its row fits.
+func (r *trial) showsCase(f *scenarios.SeedFile, b *bug) (identity, lacks string, err error) {
+	campaign.Rename(f, r.violations)
+	own := r.violationsOf(f.Expect.Identity)
+	switch {
+	case len(own) == 0:
+		return "", fmt.Sprintf("the run lacks the recorded finding %q", f.Expect.Identity), nil
+	case len(b.Sign) == 0:
+		return own[0].Identity(), "", nil
+	}
+	return firstFit(b.Sign, r, own)
+}
+
+// findMoved returns the first similar run that shows the case of a seed file, or nil.
+func (s *subject) findMoved(ctx context.Context, f *scenarios.SeedFile, b *bug, runs uint64) (*trial, string, error) {
+	v, err := s.catalogue.Vocabulary(f.Case.Scenario)
+	if err != nil {
+		return nil, "", err
+	}
+	for n := uint64(1); n <= runs && ctx.Err() == nil; n++ {
+		r, err := s.run(similar(v, f.Case, n), scenarios.RunOptions{Record: true})
+		if err != nil {
+			return nil, "", err
+		}
+		if identity, _, err := r.showsCase(f, b); identity != "" || err != nil {
+			return r, identity, err
+		}
+	}
+	return nil, "", ctx.Err()
+}
+
 var similarLine = regexp.MustCompile(`(?m)^# similar runs that fail:.*\n`)
 
-// renew replaces the description and the result in the seed file of the run. It keeps the case, the note of a shrink, and
-// the share of similar runs.
-func (r *trial) renew(name, identity string) error {
+// renew replaces the description and the result in the seed file of the run. It keeps the note of a shrink, the share of
+// similar runs, and the case, unless that has moved.
+func (r *trial) renew(name, identity string, hasMoved bool) error {
 	text, err := os.ReadFile(name)
 	if err != nil {
 		return err
@@ -90,6 +120,10 @@ func (r *trial) renew(name, identity string) error {
 		return fmt.Errorf("%s: no line begins with %q: write the file with simrun", name, head)
 	}
 	fresh = append(fresh, similarLine.Find(text)...)
-	text = slices.Concat(text[:at(text, head)], fresh[at(fresh, head):at(fresh, body)], text[at(text, body):at(text, result)], fresh[at(fresh, result):])
+	lines := text[at(text, body):at(text, result)]
+	if hasMoved {
+		lines = fresh[at(fresh, body):at(fresh, result)]
+	}
+	text = slices.Concat(text[:at(text, head)], fresh[at(fresh, head):at(fresh, body)], lines, fresh[at(fresh, result):])
 	return campaign.WriteFile(name, text, true)
 }
