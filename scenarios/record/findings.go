@@ -19,7 +19,7 @@ func (w *Writer) AddViolation(v checker.Violation) uint64 {
 func (e *Event) isViolation() bool { return e.Kind == kind.Violation }
 
 // place finds the events of a finding. It adds the event of a violation that was found after the run.
-func (w *Writer) place(f *Finding) {
+func (w *Writer) place(f *Finding, operations []Event) {
 	r, text := &w.record, sim.Printable(f.Detail)
 	which := slices.IndexFunc(w.violations, func(number uint64) bool {
 		e := r.Event(number)
@@ -40,7 +40,7 @@ func (w *Writer) place(f *Finding) {
 	if against := w.contradicted(r.Events[:at+1], r.Events[at].Step, &f.Against); against != 0 {
 		f.Contradicts = append(f.Contradicts, against)
 	}
-	f.placeOperations(r.Events)
+	f.placeOperations(operations)
 	slices.Sort(f.Contradicts)
 }
 
@@ -91,7 +91,7 @@ func (f *Finding) placeOperations(events []Event) {
 		client := "c" + strconv.FormatUint(o.Client, 10)
 		for i := range events {
 			e := &events[i]
-			if e.Proc != client || e.Kind != kind.Invoked && e.Kind != kind.Completed && e.Kind != kind.Abandoned || e.Int("number") != int64(o.Seq) {
+			if e.Proc != client || e.Int("number") != int64(o.Seq) {
 				continue
 			}
 			f.Contradicts = append(f.Contradicts, e.Number)
@@ -100,4 +100,14 @@ func (f *Finding) placeOperations(events []Event) {
 			}
 		}
 	}
+}
+
+// operations returns the events that begin or end an operation of a client.
+func (r *Record) operations() (all []Event) {
+	for i := range r.Events {
+		if k := r.Events[i].Kind; k == kind.Invoked || k == kind.Completed || k == kind.Abandoned {
+			all = append(all, r.Events[i])
+		}
+	}
+	return all
 }

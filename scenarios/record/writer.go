@@ -239,8 +239,12 @@ func (w *Writer) Finish(s Summary) *Record {
 	s.WholeUntil = cmp.Or(s.WholeUntil, w.at)
 	r.Summary = s
 	r.Findings = slices.Clone(s.Findings)
+	if len(r.Findings) == 0 {
+		return r
+	}
+	operations := r.operations()
 	for i := range r.Findings {
-		w.place(&r.Findings[i])
+		w.place(&r.Findings[i], operations)
 	}
 	return r
 }

@@ -3,6 +3,7 @@ package builtincmd
 import (
 	"bufio"
 	"fmt"
+	"runtime/debug"
 	"strings"
 	"time"
 
@@ -62,6 +63,8 @@ Exit codes: 0 the log survived every power loss; 1 it did not survive one, and t
 }
 
 func (a *app) powerLoss(o powerloss.Options) error {
+	const gcPercent = 800 // each state is garbage at once, and little else is in memory
+	defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
 	begun := time.Now()
 	r, failure := powerloss.Enumerate(o)
 	report := document.Report{Verdict: scenarios.Pass.String(), Tested: "the log of " + target.BuiltinRaft, Seed: scenarios.FormatSeed(o.Seed), Counts: map[string]uint64{

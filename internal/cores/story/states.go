@@ -48,9 +48,9 @@ func (s *Story) RecordState(n *Server) {
 	f := as(kind.State, "status", now.status, "role", now.role, "term", st.Term, "vote", sim.ProcID(st.Vote), "leader", sim.ProcID(st.Lead),
 		"commit", st.Commit, "applied", st.Applied, "first", st.FirstIndex, "last", st.LastIndex, "terms", shown.terms, "snapshot", now.snapshot,
 		"voters", procs(shown.members.Voters), "outgoing", procs(shown.members.Outgoing), "learners", procs(shown.members.Learners),
-		"changes", shown.changes, "ahead", now.ahead, "syncs", now.syncs)
-	if now.durable >= 0 {
-		f = f.with("durable", now.durable)
+		"changes", shown.changes, "ahead", now.ahead, "syncs", now.syncs, "durable", now.durable)
+	if now.durable < 0 {
+		f.values = f.values[:len(f.values)-2]
 	}
 	s.note(n.Proc, f, now.text)
 }

@@ -119,7 +119,7 @@ var others = []other{
 		setup: "simrun run canary --seed $SEED --save canary.seed || :", size: 2,
 		command: "simrun likelihood canary.seed --points 5 --runs $N --workers 1",
 	}},
-	{"powerloss", "operations", job{size: 20, command: "simrun powerloss --seed $SEED --operations $N --per-point 10"}},
+	{"powerloss", "operations", job{size: 20, command: "simrun powerloss --seed $SEED --operations $N"}},
 }
 
 func check(model string, h history, exit int) job {

@@ -169,6 +169,14 @@ func explanationOf(t *testing.T, r *record.Record) *Explanation {
 	if err != nil {
 		t.Fatal(err)
 	}
+	trimmed := &record.Record{Summary: r.Summary}
+	for _, event := range r.Events {
+		event.Values = slices.Clone(event.Values)
+		trimmed.Sift(&event, Trim)
+	}
+	if same, err := FromRecord(trimmed, ""); err != nil || !reflect.DeepEqual(same.Sections(TextOptions{}), e.Sections(TextOptions{})) {
+		t.Errorf("Trim changes the explanation: %v", err)
+	}
 	return e
 }
 

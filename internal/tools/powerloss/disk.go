@@ -1,10 +1,13 @@
 package powerloss
 
 import (
+	"encoding/binary"
 	"io"
 	"io/fs"
 	"slices"
 	"strings"
+
+	"github.com/cespare/xxhash/v2"
 
 	"raftsim/raft/vfs"
 )
@@ -112,24 +115,19 @@ func (d *disk) Complete() (c vfs.Completion, own, ok bool) {
 	return vfs.Completion{Ticket: p.ticket, Err: p.err}, own, true
 }
 
-// hash returns a checksum of all names and bytes (FNV-1a).
+// hash returns a checksum of all names and bytes.
 func (d *disk) hash() uint64 {
-	sum := uint64(14695981039346656037)
-	add := func(c byte) { sum = (sum ^ uint64(c)) * 1099511628211 }
+	var sum xxhash.Digest
+	var size [8]byte
+	sum.Reset()
 	for _, e := range d.view {
-		for i := range len(e.name) {
-			add(e.name[i])
-		}
-		add('/')
-		b := e.node.view()
-		for _, c := range b {
-			add(c)
-		}
-		for n := len(b); n > 0; n >>= 8 {
-			add(byte(n))
-		}
+		content := e.node.view()
+		binary.LittleEndian.PutUint64(size[:], uint64(len(content)))
+		sum.WriteString(e.name + "/")
+		sum.Write(size[:])
+		sum.Write(content)
 	}
-	return sum
+	return sum.Sum64()
 }
 
 // Create implements vfs.FS.

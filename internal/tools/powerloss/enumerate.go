@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"raftsim/raft/storage"
 	"raftsim/raft/vfs"
 )
 
@@ -76,6 +77,8 @@ type enumeration struct {
 	err    error // the first
 	doing  string
 	seen   map[uint64]bool // hashes of the states of this point
+
+	afterFirst, afterSecond storage.Memory // of the members that recover from a power loss
 }
 
 func (e *enumeration) run() error {
@@ -125,7 +128,7 @@ func (e *enumeration) point(d *disk, m *member, what string) {
 		e.seen[sum] = true
 		e.report.States++
 		nested := e.o.Nested > 0 && e.report.States%e.o.Nested == 0
-		if err := e.recover(m, left, nested); err != nil {
+		if err := e.recover(m, left, &e.afterFirst, nested); err != nil {
 			return fmt.Errorf("powerloss: seed %d, %s, power loss at point %d (%s), leaving: %s\n%w",
 				e.o.Seed, e.doing, e.report.Points, what, l.describe(s), err)
 		}
@@ -134,8 +137,8 @@ func (e *enumeration) point(d *disk, m *member, what string) {
 }
 
 // recover restarts a member from one state of its disk.
-func (e *enumeration) recover(m *member, left *disk, nested bool) error {
-	again := &member{machine: left, segment: m.segment, model: m.model.clone()}
+func (e *enumeration) recover(m *member, left *disk, memory *storage.Memory, nested bool) error {
+	again := &member{machine: left, segment: m.segment, memory: memory, model: m.model.clone()}
 	left.wrap = e.o.Wrap
 	left.after = func(what string) {
 		if nested && e.err == nil {
@@ -158,7 +161,7 @@ func (e *enumeration) second(d *disk, m *member, what string) error {
 	l := lossOf(d, e.o.Sector)
 	try := func(s *state) error {
 		e.report.Nested++
-		if err := e.recover(m, l.build(s), false); err != nil {
+		if err := e.recover(m, l.build(s), &e.afterSecond, false); err != nil {
 			return fmt.Errorf("second power loss (%s), leaving: %s\n%w", what, l.describe(s), err)
 		}
 		return nil

@@ -29,6 +29,7 @@ type member struct {
 	// done is called when a sync has completed, before the log handles it. It may be nil.
 	done    func(own bool)
 	segment int64
+	memory  *storage.Memory // may be nil
 	model   *model
 	log     *storage.Log
 	tickets []int // for each ticket, from 1: the version that it covers
@@ -54,7 +55,7 @@ func (m *member) open() (*storage.State, error) {
 	}
 	m.opening = m.take(-1)
 	m.install, m.saving, m.loose, m.halted = 0, 0, nil, false
-	log, st, err := storage.Open(fsys, id, storage.Options{SegmentBytes: m.segment}, m.opening)
+	log, st, err := storage.Open(fsys, id, storage.Options{SegmentBytes: m.segment, Memory: m.memory}, m.opening)
 	if err != nil {
 		return nil, err
 	}

@@ -222,6 +222,9 @@ func (l *loss) content(s *state, at int) []byte {
 	if s.version > 0 {
 		return n.versions[min(s.version, len(n.versions)-1)]
 	}
+	if len(n.versions) == 1 { // most files have no change
+		return n.durable
+	}
 	view := n.view()
 	size := len(n.durable)
 	for i, f := range l.sizes {

@@ -92,23 +92,16 @@ func Play(rec *record.Record, send func(message string)) {
 func PlayFile(path string, send func(message string)) (*record.Record, error) {
 	r := newReel(0, send)
 	rec, err := recordfile.ReadPart(path, func(s *record.Summary) record.Filter {
-		if len(s.Findings) > 0 {
-			return nil
-		}
 		add := r.adder(s)
 		return func(e *record.Event) bool {
 			add(e)
-			return false
+			return len(s.Findings) > 0 && explain.Trim(e)
 		}
 	})
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case len(rec.Findings) > 0:
-		r.replay(rec)
-	default:
-		r.finish()
 	}
+	r.finish()
 	(&Guest{send: send}).conclude(0, rec, summary(rec))
 	return rec, nil
 }
