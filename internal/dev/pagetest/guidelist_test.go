@@ -90,9 +90,10 @@ var guides = map[string]guide{
 	"raft/your-own-state-machine.md":   {folder: "docs/counter", replace: []string{"10m", "10x"}},
 
 	"evidence/figures.md": {
-		replace: []string{"bench classic members reported library", "bench index", "bench classic --seeds", "bench index --seeds", "bench hkv ekv", "bench ekv/sendfirst", "NAME", "Idle", "-count 3", "", "--rounds 5", "--rounds 1", "dev/speed", "dev/speed 'saved view'"},
+		replace: []string{"bench classic members reported library", "bench index", "bench classic --seeds", "bench index --seeds", "NAME", "Idle", "-count 3", "", "--rounds 5", "--rounds 1", "dev/speed", "dev/speed 'saved view'"},
 		leftOut: map[string]string{".ci/arm64": ".ci/nightly arm64 runs that script"},
 	},
+	"project/benchmarks.md": {replace: []string{"bench hkv ekv", "bench ekv/sendfirst"}},
 	"evidence/findings.md": {
 		replace: []string{"knownbugs replay", "knownbugs replay hashicorp", "--time 20m", "--seeds 2 --shrink 0"},
 		exits:   map[string]int{"campaign": 1},
