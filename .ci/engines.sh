@@ -103,7 +103,7 @@ exits() {
 # has_planted_bug FOLDER RUNS checks the report of a complete night.
 has_planted_bug() {
 	jq -c '.store | {runs: [.plans[].runs], findings: [.findings[].identity]}' "$1/report.json"
-	jq -e --argjson runs "$2" '.store | [.plans[].runs] == [$runs] and any(.findings[]; .identity | test("lost"))' "$1/report.json"
+	jq -e --argjson runs "$2" '.store | [.plans[].runs] == [$runs] and any(.findings[]; .identity | startswith("DUR/missing-sync: the rename in main.put"))' "$1/report.json"
 	grep -q "$commit" "$1/report.md"
 }
 
@@ -162,7 +162,7 @@ has_uploaded_runs() {
 }
 
 night_on_slurm() {
-	local night lost seeds=60
+	local night lost seeds=${RAFTSIM_SLURM_SEEDS:-60}
 	mkdir "$state"/{bin,home}
 	ln -s /usr/bin/* "$state/bin"
 	rm -f "$state"/bin/{go,rclone}

@@ -4,7 +4,7 @@
 # Without names, it remembers which pieces have passed for the commit, so after an interruption the same command goes on with the
 # others. That needs a checkout without changes.
 
-export RAFTSIM_NIGHTLY=once RAFTSIM_KILL_ROUNDS=1 RAFTSIM_EXT4_LOSSES=50 RAFTSIM_PACKAGE_SEEDS=1 RAFTSIM_BUGS_SIMILAR=1
+export RAFTSIM_NIGHTLY=once RAFTSIM_KILL_ROUNDS=1 RAFTSIM_EXT4_LOSSES=50 RAFTSIM_PACKAGE_SEEDS=1 RAFTSIM_BUGS_SIMILAR=1 RAFTSIM_SLURM_SEEDS=20
 export GOGC=${GOGC:-400} # most of the time is the compiler's
 server_seeds=1 first_seed=1 memory_runs=20
 
