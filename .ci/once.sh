@@ -26,6 +26,10 @@ run_once() {
 smallest_form_of() {
 	local part=${1#*/}
 	case $1 in
+	grid/5-of-* | arm64/engine/linux/*) ;; # these are the smallest parts; the others would take hours
+	grid/*) echo ".ci/run grid" ;;
+	arm64/*) echo ".ci/prerelease emulated" ;;
+	command/TestGridOfFailingTests/*) echo ".ci/run command" ;;
 	race | 32bit) echo ".ci/prerelease short-$1" ;;
 	packages) echo ".ci/prerelease debian" ;;
 	servers/*/busy | servers/*/folder) echo ".ci/prerelease replays" ;;

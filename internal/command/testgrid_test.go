@@ -85,10 +85,7 @@ func TestGridOfFailingTests(t *testing.T) {
 	enterModule(t, map[string]string{"grid_test.go": text, "second/grid_test.go": text})
 	compileOnce(t)
 	const sampleOdds = 53 // a prime, so that the sample has each mode, failure and slot
-	odds, cells, tried := sampleOdds, 0, 0
-	if testlevel.Night() {
-		odds = 1
-	}
+	odds, cells, tried := testlevel.Size(sampleOdds, 1), 0, 0
 	for _, mode := range gridModes {
 		if !testlevel.InPart(t, mode.layout+" "+mode.flags) {
 			continue

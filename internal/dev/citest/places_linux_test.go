@@ -170,7 +170,6 @@ func TestEachLongTestRunsOnce(t *testing.T) {
 		}
 		return err
 	}))
-	mustRunOnce(t, small, "internal/dev/grid", "TestGrid")
 	pages, _ := filepath.Glob(root + "/docs/*/*.md") // the pattern is valid
 	for _, page := range pages {
 		mustRunOnce(t, night, "internal/dev/pagetest", "TestCommandsOfTheGuides/"+filepath.Base(page))
