@@ -185,8 +185,8 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 	for _, d := range c.Overrides {
 		overrides = append(v.AppendLine(overrides, d), '\n')
 	}
-	if f.Expect.Verdict == Unstated { // a run that did not end has its lines until then
-		overrides = f.appendLines(overrides, v, "// recorded:")
+	if f.Expect.Verdict == Unstated && len(f.Recorded) > 0 { // a run that did not end has its lines until then
+		overrides = f.appendRecorded(overrides, "//", v, head, overrides)
 	}
 	sections := []txtar.File{{Name: sectionCase, Data: head}, {Name: sectionOverrides, Data: overrides}}
 	if f.Expect.Verdict != Unstated {
@@ -211,7 +211,7 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 		for _, c := range append(f.Expect.Similar.comments(), f.Expect.Logs.comments()...) {
 			expect = c.appendTo(expect, "\n")
 		}
-		sections = append(sections, txtar.File{Name: sectionExpect, Data: f.appendRecorded(expect, v, head, overrides)})
+		sections = append(sections, txtar.File{Name: sectionExpect, Data: f.appendRecorded(expect, "#", v, head, overrides)})
 	}
 	human := strings.TrimRight(printableLines(f.Human), "\n") + "\n\n"
 	var comment []byte
@@ -286,12 +286,15 @@ func (cat *Catalogue) ParseSeedFile(name string, data []byte) (*SeedFile, error)
 	if !expects {
 		f.Expect.Test = commentIn(p.text[sectionCase], testComment)
 		f.Expect.Tests = commentIn(p.text[sectionCase], testsComment)
+		if err := p.parseRecorded(sectionOverrides, "//", v, f); err != nil {
+			return nil, err
+		}
 		return f, nil
 	}
 	if f.Expect, err = p.parseExpect(); err != nil {
 		return nil, err
 	}
-	if err := p.parseRecorded(v, f); err != nil {
+	if err := p.parseRecorded(sectionExpect, "#", v, f); err != nil {
 		return nil, err
 	}
 	return f, nil

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	checksumComment = "# checksum of the case:"
-	recordedComment = "# recorded:"
+	checksumComment = " checksum of the case:"
+	recordedComment = " recorded:"
 )
 
 // Explicit returns the case with the recorded lines in place of its random faults, or nil if the file has none.
@@ -25,45 +25,40 @@ func (f *SeedFile) Explicit() *Case {
 	return f.Case.Explicit(f.Recorded)
 }
 
-// appendRecorded ends the section expect. It gets the texts of the other two sections.
-func (f *SeedFile) appendRecorded(expect []byte, v *sim.Vocabulary, head, overrides []byte) []byte {
+// appendRecorded ends a section whose comments begin with a sign. It gets the texts of the sections with the case.
+func (f *SeedFile) appendRecorded(text []byte, sign string, v *sim.Vocabulary, head, overrides []byte) []byte {
 	if f.Expect.Architecture == "" && !f.Case.Options.hasRealServers() { // the runs of other systems do not depend on the build
-		return expect
+		return text
 	}
-	expect = comment{name: checksumComment, value: checksumOf(string(head), string(overrides))}.appendTo(expect, "\n")
-	return f.appendLines(expect, v, recordedComment)
-}
-
-// appendLines appends a comment for each recorded line, if the file needs them.
-func (f *SeedFile) appendLines(text []byte, v *sim.Vocabulary, name string) []byte {
+	text = comment{name: sign + checksumComment, value: checksumOf(string(head), string(overrides))}.appendTo(text, "\n")
 	if !f.Case.Base.Noisy || !f.Case.Options.hasRealServers() {
 		return text
 	}
 	lines := slices.Clone(f.Recorded)
 	sim.SortDisturbances(lines)
 	for _, d := range slices.CompactFunc(lines, func(a, b sim.Disturbance) bool { return a.Key == b.Key }) {
-		text = comment{name: name, value: v.Line(d)}.appendTo(text, "\n")
+		text = comment{name: sign + recordedComment, value: v.Line(d)}.appendTo(text, "\n")
 	}
 	return text
 }
 
-// parseRecorded sets SeedFile.IsEdited and SeedFile.Recorded.
-func (p *fileParser) parseRecorded(v *sim.Vocabulary, f *SeedFile) error {
-	written := commentIn(p.text[sectionExpect], checksumComment)
+// parseRecorded sets SeedFile.IsEdited and SeedFile.Recorded from such a section.
+func (p *fileParser) parseRecorded(section, sign string, v *sim.Vocabulary, f *SeedFile) error {
+	written := commentIn(p.text[section], sign+checksumComment)
 	f.IsEdited = written != "" && written != checksumOf(p.text[sectionCase], p.text[sectionOverrides])
 	if written == "" || f.IsEdited {
 		return nil
 	}
-	at := p.first[sectionExpect] - 1
-	for line := range strings.Lines(p.text[sectionExpect]) {
+	at := p.first[section] - 1
+	for line := range strings.Lines(p.text[section]) {
 		at++
-		text, isRecorded := strings.CutPrefix(strings.TrimSpace(line), recordedComment)
+		text, isRecorded := strings.CutPrefix(strings.TrimSpace(line), sign+recordedComment)
 		if !isRecorded {
 			continue
 		}
 		d, err := v.ParseLine(strings.TrimSpace(text))
 		if err != nil {
-			return p.fail(at, "%v. The file also works without its lines that begin with %q", err, recordedComment)
+			return p.fail(at, "%v. The file also works without its lines that begin with %q", err, sign+recordedComment)
 		}
 		f.Recorded = append(f.Recorded, d)
 	}

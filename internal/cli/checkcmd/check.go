@@ -40,8 +40,9 @@ FILE has a line of JSON for each operation:
 
 start and end are times of one clock. If one operation ends at the time when
 another one starts, they overlap. Without end the outcome is unknown: the
-operation may have taken effect, may do so later, or never. A missing value is
-null. A cas that found another value has "ok": false. Leave out operations that
+operation may have taken effect, may do so later, or never. For a key without
+a value, write "value": null.
+A cas that found another value has "ok": false. Leave out operations that
 certainly had no effect.
 
 The models and their operations:

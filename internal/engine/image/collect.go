@@ -193,7 +193,7 @@ func (c *Collection) include(name string, omits func(folder, file string) bool) 
 		inside = c.mount(name)
 	}
 	if c.find(inside) == nil {
-		return "", errors.New("must be a command, a file or a folder of this machine that you can read, outside /proc, /sys and /dev")
+		return "", fmt.Errorf("must be a command, or %s must be a file or a folder that you can read, outside /proc, /sys and /dev", c.absolute(name))
 	}
 	if omits != nil {
 		c.omits = func(file string) bool { return omits(c.origin(inside), file) }

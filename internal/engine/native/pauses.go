@@ -63,7 +63,7 @@ func (p *Process) parksRead(c *call, o *open) bool {
 func (p *Process) playPause(now int64) bool {
 	now = max(now, p.now)
 	p.collect()
-	hasOtherWork := len(p.events) > 0 || p.waitsForTime() || p.deadline <= now+askingCost
+	hasOtherWork := len(p.events)+len(p.pending) > 0 || p.waitsForTime() || p.deadline <= now+askingCost
 	if hasOtherWork || now < p.paused.until {
 		p.leaveSleepToGuest(now)
 		return false
@@ -78,7 +78,7 @@ func (p *Process) playPause(now int64) bool {
 	return p.knowsSleep()
 }
 
-// leaveSleepToGuest lets the guest sleep the rest of its pause, because the reader may hold a lock that other goroutines need.
+// leaveSleepToGuest lets the guest sleep the rest of its pause, so that a signal can end it.
 // That sleep ends at the same time.
 func (p *Process) leaveSleepToGuest(now int64) {
 	if p.knowsSleep() {

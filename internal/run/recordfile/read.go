@@ -229,7 +229,7 @@ func (p *parser) end() error {
 	r := p.record
 	switch {
 	case r == nil:
-		return errors.New("the file is empty, and no record: " + howToMake)
+		return errors.New("the file is empty, so it is not a record: " + howToMake)
 	case p.seen != p.events:
 		return fmt.Errorf("the record is cut: it has %d of %d events; copy or export it again", p.seen, p.events)
 	}

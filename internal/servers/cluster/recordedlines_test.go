@@ -91,7 +91,7 @@ func TestAStoppedRunListsItsFaults(t *testing.T) {
 	if err != nil || !strings.Contains(string(text), "\n// recorded: power-at ") {
 		t.Errorf("%v\n%s", err, text)
 	}
-	if back, err := cat.ParseSeedFile("a.seed", text); err != nil || len(back.Case.Overrides) != len(file.Case.Overrides) {
-		t.Errorf("the comments change the case: %v", err)
+	if back, err := cat.ParseSeedFile("a.seed", text); err != nil || back.IsEdited || len(back.Case.Overrides) != len(file.Case.Overrides) || back.Explicit() == nil {
+		t.Errorf("the lines are lost, or change the case: %v", err)
 	}
 }

@@ -34,6 +34,8 @@ func (w *Workload) Open(proc sim.ProcID, path string) linux.Description {
 	switch path {
 	case clientPath:
 		d.take = d.answer
+	case idlePath:
+		return w.openIdle(proc)
 	case antithesisPath:
 		d.take = func(line []byte) { checkOf[*assertionCheck](w.checks).antithesis(proc, line) }
 	default:
@@ -50,6 +52,7 @@ type device struct {
 	in, out  []byte
 	client   *client      // after the process has called simclient.Run
 	bulk     *bulk.Writer // likewise
+	main     *device      // whose messages this one continues; only for idlePath
 
 	lines       int  // that the process has written
 	owesOutcome bool // of an operation
@@ -96,11 +99,11 @@ func (d *device) Close() {}
 
 // answer takes a message, and prepares the reply.
 func (d *device) answer(line []byte) {
-	w := d.workload
-	d.lines++
-	r, err := d.replyTo(line)
+	w, main := d.workload, cmp.Or(d.main, d)
+	main.lines++
+	r, err := main.replyTo(line)
 	if err != nil {
-		w.misuse(d.proc, "writes %#.120q to %s as its line %d: %.200v. See %s", line, clientPath, d.lines, err, formatPage)
+		w.misuse(d.proc, "writes %#.120q to %s as its line %d: %.200v. See %s", line, clientPath, main.lines, err, formatPage)
 	}
 	if w.mistake != nil {
 		// The program sleeps until the run has ended. If it got an error, its exit would look like a failure.
@@ -252,7 +255,8 @@ func (d *device) run(m *messages.Message) {
 		w.misuse(d.proc, "has no Judge, so nothing would check the model own: set Judge in simclient.Client, or pass judge to simclient.run")
 	default:
 		c := &w.clients[id-1]
-		if d.client, c.ran = c, true; c.current != nil {
+		d.client, c.device, c.ran = c, d, true
+		if c.current != nil {
 			c.abandon(history.Unknown, &messages.Message{Text: "the process of the client has ended"})
 		}
 		w.Own.takeStart(c, m.Judge)

@@ -1,35 +1,47 @@
 package workload
 
-// The engine can sleep and ask again in the place of an idle client (native/pauses.go). The goroutine of the client then stays
-// in its read. Package simclient holds a lock during that read, which other goroutines need for their messages. They may still be at work
-// just after an operation, so such a client sleeps its first pause itself.
+// The engine can sleep and ask again in the place of an idle client (native/pauses.go). The thread of the client then stays in its read.
+// So this is only for a thread that would do nothing but sleep, and that holds no lock which other threads need for their messages.
+// The built-in client says so in its first message. The libraries simclient ask for work through a device of their own, idlePath.
 
 import (
 	"fmt"
 	"time"
 
-	"raftsim/internal/servers/bulk"
+	"raftsim/internal/engine/linux"
 	"raftsim/internal/servers/messages"
+	"raftsim/sim"
 )
+
+const idlePath = "/dev/raftsim-idle"
 
 // pause is what a device knows about the sleep of its client.
 type pause struct {
 	length     time.Duration // of the unread reply, if the engine may sleep it
 	version    int           // of the last message
-	hasSlept   bool          // the last message has followed a sleep
 	onlySleeps bool          // see messages.Message
 }
 
 func (p *pause) take(m *messages.Message) {
-	p.version, p.hasSlept = m.Version, m.Is == "next"
+	p.version = m.Version
 	p.onlySleeps = p.onlySleeps || m.OnlySleeps
 }
 
-// notePause takes a reply before the device has it. The bulk clients share a process, and close connections before they sleep.
+// openIdle returns the device for the messages "next" of a client that runs, or nil for any other process.
+func (w *Workload) openIdle(proc sim.ProcID) linux.Description {
+	c := w.clientOf(proc)
+	if c == nil || c.device == nil {
+		return nil
+	}
+	d := &device{workload: w, proc: proc, main: c.device, pause: pause{version: version, onlySleeps: true}}
+	d.take = d.answer
+	return d
+}
+
+// notePause takes a reply before the device has it.
 func (d *device) notePause(r messages.Reply) {
 	d.pause.length = 0
-	isIdle := d.pause.hasSlept || d.pause.onlySleeps
-	if isIdle && len(d.out) == 0 && d.workload.mistake == nil && !bulk.IsClient(d.proc) {
+	if d.pause.onlySleeps && len(d.out) == 0 && d.workload.mistake == nil {
 		d.pause.length = r.Wait
 	}
 }

@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -132,7 +133,8 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 //
 // If only the recorded lines of a file show its finding, and no longer its random faults, they become the case of f.
 func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOptions, hang time.Duration) (*Replayed, error) {
-	if !MayNeedLines(f) {
+	isOfHang := len(f.Recorded) > 0 && f.Expect.Verdict == scenarios.Unstated
+	if !MayNeedLines(f) && !isOfHang {
 		return k.replay(cat, f, o, hang)
 	}
 	listed := *f
@@ -143,7 +145,11 @@ func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenar
 		unwatched = scenarios.RunOptions{Stop: o.Stop}
 	}
 	r, err := k.replay(cat, f, unwatched, hang)
-	if err == nil && r.Outcome != Reproduced {
+	if err == nil && isOfHang {
+		if _, err := k.replay(cat, &listed, unwatched, hang); errors.As(err, new(*HangError)) {
+			return nil, err
+		}
+	} else if err == nil && r.Outcome != Reproduced {
 		other, err := k.replay(cat, &listed, unwatched, hang)
 		if err == nil && other.Outcome == Reproduced {
 			*f, r = listed, other

@@ -141,7 +141,7 @@ func (w *worker) make(ctx context.Context, runner *scenarios.Runner, index uint6
 	})
 	dropped := cmp.Or(ctx.Err(), w.team.interrupted()) != nil && w.late.Load() != index+1
 	if err == nil && ctx.Err() != nil && (w.lacksTrial || isCutShort(res)) { // a resumed campaign must make the experiment
-		err, dropped = &sim.StoppedError{Steps: res.Steps, At: res.Virtual, Where: "the experiments with its failure"}, true
+		err, dropped = &sim.StoppedError{Steps: res.Steps, At: res.Virtual, Where: "the experiments with its failure", Recorded: res.Recorded}, true
 	}
 	if stopped, ok := errors.AsType[*sim.StoppedError](err); ok && !dropped {
 		err = hangOf(stopped, c.Hang)

@@ -15,6 +15,7 @@ import (
 // reply is there at once. version rises if a simulator could misread the messages.
 const (
 	devicePath = "/dev/raftsim"
+	idlePath   = "/dev/raftsim-idle"
 	version    = 2
 )
 
@@ -67,10 +68,25 @@ func ask(m message) (r reply, err error) {
 	if device.to == nil {
 		return r, errOutside
 	}
+	return exchange(device.to, device.from, m)
+}
+
+// askerOfWork returns what sends the message "next". Only Run uses idlePath, so it needs no lock, and the simulator can hold back
+// its replies until there is work. Clients for bulk writes and inspections lack that device.
+func askerOfWork() func(message) (reply, error) {
+	idle, err := os.OpenFile(idlePath, os.O_RDWR, 0)
+	if err != nil {
+		return ask
+	}
+	from := bufio.NewReader(idle)
+	return func(m message) (reply, error) { return exchange(idle, from, m) }
+}
+
+func exchange(to io.Writer, from *bufio.Reader, m message) (r reply, err error) {
 	m.Version = version
 	var line []byte
-	if err = json.NewEncoder(device.to).Encode(m); err == nil {
-		line, err = device.from.ReadBytes('\n')
+	if err = json.NewEncoder(to).Encode(m); err == nil {
+		line, err = from.ReadBytes('\n')
 	}
 	if err == nil {
 		err = json.Unmarshal(line, &r)

@@ -108,8 +108,9 @@ func Run(c Client) error {
 		}
 	}
 	sort.Strings(m.Operations)
+	r, err := ask(m)
+	askForWork := askerOfWork()
 	for {
-		r, err := ask(m)
 		switch {
 		case err != nil:
 			return err
@@ -117,11 +118,12 @@ func Run(c Client) error {
 			r.Op.notes = &notes{recent: r.Positions}
 			m = carryOut(c.Operations[r.Op.Name], *r.Op, r.Timeout)
 			r.Op.notes.addTo(&m)
+			r, err = ask(m)
 		case r.Judge:
-			m = verdict(c.Judge(r.History))
+			r, err = ask(verdict(c.Judge(r.History)))
 		default:
 			time.Sleep(r.Wait)
-			m = message{Is: "next"}
+			r, err = askForWork(message{Is: "next"})
 		}
 	}
 }
