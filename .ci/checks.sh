@@ -332,7 +332,7 @@ shows_defect() {
 # stage_bench counts the runs until fixed seeds find each planted bug of real servers. To store new counts, add --rewrite.
 stage_bench() {
 	has_native "benchmark of the search" || return 0
-	go run ./internal/dev/knownbugs bench classic members reported leases races lab library --seeds 10001-10100 --first --counts internal/dev/knownbugs/testdata/counts.txt
+	go run ./internal/dev/knownbugs bench ${RAFTSIM_BENCH:-classic members reported leases races lab library} --seeds 10001-10100 --first --counts internal/dev/knownbugs/testdata/counts.txt
 }
 
 # from_conda PROGRAM [PACKAGE] puts a program of conda-forge into the PATH if it is missing there. It fails without micromamba.

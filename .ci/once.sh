@@ -5,6 +5,7 @@
 # others. That needs a checkout without changes.
 
 export RAFTSIM_NIGHTLY=once RAFTSIM_KILL_ROUNDS=1 RAFTSIM_EXT4_LOSSES=50 RAFTSIM_PACKAGE_SEEDS=1 RAFTSIM_BUGS_SIMILAR=1 RAFTSIM_SLURM_SEEDS=20
+export RAFTSIM_BENCH="classic/index members/half reported/selfcount races/close lab/win library/localread" # few runs find these
 export GOGC=${GOGC:-400} # most of the time is the compiler's
 server_seeds=1 first_seed=1 memory_runs=20
 
