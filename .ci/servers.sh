@@ -103,7 +103,7 @@ replay_busy() (
 # guests; so pages that they share count more than once. It compares the peaks of the first and the last fifth of these samples.
 with_memory() {
 	local job
-	local before=(sh -c 'echo $$ >"$0" && exec "$@"' "$work/pid")
+	local before=(env -u GOGC sh -c 'echo $$ >"$0" && exec "$@"' "$work/pid") # the limit is for Go's default
 	campaign etcd scenarios/hosted "$work/out" "$memory_runs" --workers 1 >"$work/results.json" &
 	job=$!
 	while sleep 0.25 && kill -0 "$job" 2>/dev/null; do
