@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"runtime/metrics"
 	"slices"
 	"time"
 
@@ -80,7 +81,7 @@ func (s *seedTrials) takeTurn() {
 	w.renewed.Store(math.MaxInt64) // to wait is not to hang
 	t.slots.give(1)
 	if !w.hasSeat.Load() {
-		if waiting := int(t.experiments.Add(1)); !w.isReplaced && t.hasRoomForWorker(waiting, took) {
+		if waiting := int(t.experiments.Add(1)); !w.isReplaced && t.hasRoomForWorker(waiting, took, liveHeap()) {
 			w.isReplaced = true
 			t.results <- result{wantsWorker: true}
 		}
@@ -108,12 +109,23 @@ func (w *worker) leaveSeat() {
 
 // hasRoomForWorker reports whether the seeds go on while so many experiments have not ended. Each of those keeps the disks of
 // its run in memory, and should end within Config.Time.
-func (t *team) hasRoomForWorker(experiments int, run time.Duration) bool {
-	const mostWaiting, usualTrials = 32, 30
+func (t *team) hasRoomForWorker(experiments int, run time.Duration, heap uint64) bool {
+	const mostWaiting, usualTrials, heapOfCore = 32, 30, 160 << 20
 	if len(t.config.StopAt) > 0 || experiments > t.cores+mostWaiting {
 		return false
 	}
-	return experiments <= t.cores || !t.hasLessTimeThan(time.Duration(experiments*usualTrials/t.cores)*run)
+	if experiments <= t.cores {
+		return true
+	}
+	hasMemory := heap < uint64(t.cores)*heapOfCore
+	return hasMemory && !t.hasLessTimeThan(time.Duration(experiments*usualTrials/t.cores)*run)
+}
+
+// liveHeap returns the bytes that the last garbage collection has kept.
+func liveHeap() uint64 {
+	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(sample)
+	return sample[0].Value.Uint64()
 }
 
 // isCutShort reports whether the experiments with a run have not come to their end.

@@ -122,3 +122,14 @@ func TestAHangWithoutAPlaceNamesItsFlag(t *testing.T) {
 		}
 	}
 }
+
+func TestSeedsWaitWhileExperimentsFillTheMemory(t *testing.T) {
+	const little, much = 100 << 20, 1 << 30
+	team := &team{cores: 2}
+	if !team.hasRoomForWorker(3, time.Second, little) || team.hasRoomForWorker(3, time.Second, much) {
+		t.Error("the heap does not decide whether a third failure may wait")
+	}
+	if !team.hasRoomForWorker(2, time.Second, much) {
+		t.Error("one experiment for each core must not stop the seeds")
+	}
+}
