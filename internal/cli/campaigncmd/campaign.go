@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -242,7 +241,7 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 		}
 		defer f.night.Close()
 	}
-	defer runtime.KeepAlive(make([]byte, ballastBytes))
+	defer tuneCollector()()
 	s, failed := campaign.Do(ctx, f.config)
 	show.Clear()
 	mistake := failed != nil && !campaign.Internal(failed) && !isUnstored(failed)
@@ -280,10 +279,6 @@ func skippedWords(s *campaign.Summary) (text string) {
 	}
 	return text
 }
-
-// ballastBytes is the size of a block that a campaign allocates and never touches. Runs keep only a few megabytes, so
-// the garbage collector would start every few runs. Unlike a higher GOGC, the block does not multiply a large heap.
-const ballastBytes = 32 << 20
 
 // readCampaign checks the scenarios of the command line, and reads its seeds and its share of inconclusive runs.
 func (a *app) readCampaign(names []string, f *campaignFlags) (err error) {
