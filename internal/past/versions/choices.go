@@ -10,17 +10,24 @@ const (
 	PeriodOfLongHistories = 89
 )
 
-// GetsSureFaults reports whether a case without Behaviour.SureFaults still has them. Only a server with a short log did.
-func GetsSureFaults(kindsOfLogLines int) bool { return kindsOfLogLines < 8 }
+// GetsSureFaults reports whether a case without Behaviour.SureFaults still has them. Only a server with a short log does.
+func GetsSureFaults(kindsOfLogLines int) bool {
+	const fewKinds = 8
+	return kindsOfLogLines < fewKinds
+}
 
 // DrawsSureStall reports whether such a case stalls a place, after so many stalls.
-func DrawsSureStall(words *sim.Words, stalls int64) bool { return stalls != 8 && words.Below(2) != 0 }
+func DrawsSureStall(words *sim.Words, stalls int64) bool {
+	const mostStalls = 8
+	return stalls != mostStalls && words.Below(2) != 0
+}
 
-// UpgradeNoise is for a case without Behaviour.EarlyUpgrades. The first slot is an upgrade in the first third of the window, and
-// the second one a rollback after that.
-func UpgradeNoise(window func() int64, slot func() int64, downtime func(*sim.Words) int64) sim.Noise {
-	return sim.Noise{Chance: sim.Ratio{Num: 3, Den: 4}, Draw: func(words *sim.Words) sim.Value {
-		third, n := window()/3, slot()
-		return sim.Value{N: n, At: words.Between(n*third, (2*n+1)*third), For: max(1, downtime(words)/4)}
-	}}
+// ChanceOfUpgrade is that of each slot in a case without Behaviour.EarlyUpgrades.
+func ChanceOfUpgrade() sim.Ratio { return sim.Ratio{Num: 3, Den: 4} }
+
+// TimeOfUpgrade draws the time of such a slot. The first one is an upgrade in the first third of the window, and the second one
+// a rollback after that.
+func TimeOfUpgrade(words *sim.Words, window, slot int64) int64 {
+	third := window / 3
+	return words.Between(slot*third, (2*slot+1)*third)
 }

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"raftsim/internal/engine/native"
-	"raftsim/internal/servers/advice"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/programs"
@@ -140,6 +139,3 @@ func giveServers(s *System, builds ...*native.Binary) {
 	binaries[s.File.Servers[0]] = builds
 	s.Adopt(binaries, nil)
 }
-
-// adviceOn returns the advice on a run without faults.
-func adviceOn(t *testing.T, s *System) []string { return advice.On(play(t, s).record, s.Set) }

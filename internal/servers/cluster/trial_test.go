@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/servers/advice"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
@@ -165,3 +166,6 @@ func (r trial) exemptions() (names []string) {
 	}
 	return names
 }
+
+// adviceOn returns the advice on a run without faults.
+func adviceOn(t *testing.T, s *System) []string { return advice.On(play(t, s).record, s.Set) }

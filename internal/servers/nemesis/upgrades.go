@@ -39,9 +39,11 @@ func (n *Nemesis) upgradeNoise() sim.Noise {
 	if n.draw.EarlyUpgrades {
 		return always(n.drawUpgrade)
 	}
-	window := func() int64 { return int64(n.config.Faults.Window) }
-	slot := func() int64 { return int64(n.question.Key.Subject().Ordinal) }
-	return versions.UpgradeNoise(window, slot, n.downtime)
+	return sim.Noise{Chance: versions.ChanceOfUpgrade(), Draw: func(words *sim.Words) sim.Value {
+		slot := int64(n.question.Key.Subject().Ordinal)
+		at := versions.TimeOfUpgrade(words, int64(n.config.Faults.Window), slot)
+		return sim.Value{N: slot, At: at, For: max(1, n.downtime(words)/4)}
+	}}
 }
 
 // drawUpgrade always upgrades, mostly early, because the new build is the one under test. Half of the runs roll it back.

@@ -132,6 +132,7 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 // If f is from an older release, that finding gets the name that it has in the run.
 //
 // If only the recorded lines of a file show its finding, and no longer its random faults, they become the case of f.
+// The file of a run that did not end gives a *HangError if its random faults or its recorded lines hang.
 func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOptions, hang time.Duration) (*Replayed, error) {
 	isOfHang := len(f.Recorded) > 0 && f.Expect.Verdict == scenarios.Unstated
 	if !MayNeedLines(f) && !isOfHang {
