@@ -347,7 +347,7 @@ from_conda() {
 stage_cifiles() {
 	local repository=$work/repository engine
 	build simrun
-	tool github.com/rhysd/actionlint/cmd/actionlint
+	GOBIN=$work go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 # it compiles only with the YAML module that it names itself
 	go build -C tools -o "$work/" ./kubecheck
 	git init --quiet "$repository"
 	mkdir "$repository/a module"
