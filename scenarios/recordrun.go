@@ -28,13 +28,28 @@ func (r *Runner) Record(c *Case, w *record.Writer, stop sim.Stopper) (*record.Re
 	if err != nil || rec.Dropped == 0 || len(rec.Findings) == 0 || system.Varies {
 		return rec, res, err
 	}
-	shows := rec.Event(rec.Findings[0].Shows).At
-	if rec.WholeFrom == 0 && shows <= rec.WholeUntil || rec.Findings[0].At > 0 && len(rec.Findings) == 1 {
+	if hasPastOfViolation(rec) {
 		return rec, res, nil
 	}
-	again := &record.Writer{Limit: w.Limit, NoBuild: w.NoBuild}
+	shows := rec.Event(rec.Findings[0].Shows).At
+	rec.Events = nil // the caller's writer would keep them during the second run
+	again := &record.Writer{Limit: w.Limit, NoBuild: w.NoBuild, Without: w.Without}
 	again.KeepPast(shows)
 	return r.recordOnce(c, &system, again, stop)
+}
+
+// A second run could only use the room of the events after the violation. It is worth its time if they are more than this fraction of all.
+const shareOfLaterEvents = 8
+
+// hasPastOfViolation reports whether a record that has dropped events has about as many before its first finding as it can have.
+func hasPastOfViolation(rec *record.Record) bool {
+	first := &rec.Findings[0]
+	if writerKnewIt := first.At > 0 && len(rec.Findings) == 1; writerKnewIt {
+		return true
+	}
+	at := rec.Index(first.Shows)
+	isNearEnd := (len(rec.Events)-at)*shareOfLaterEvents < len(rec.Events)
+	return rec.Events[at].At <= rec.WholeUntil && (rec.WholeFrom == 0 || isNearEnd)
 }
 
 func (r *Runner) recordOnce(c *Case, system *Description, w *record.Writer, stop sim.Stopper) (*record.Record, *Result, error) {

@@ -6,6 +6,20 @@ import "raftsim/internal/run/kind"
 // order, and may delete values. The event is valid during the call. Violations stay in any case.
 type Filter func(*Event) bool
 
+// Details is a set of the parts of a run that cost most to write, and that some tools do not read.
+type Details uint8
+
+const (
+	Lines    Details = 1 << iota // the value "line" of each step
+	Messages                     // the values of a message that is sent, and its content when it arrives
+	States                       // the values of a core's state, and each state that keeps the text of the last one
+
+	AllDetails = Lines | Messages | States
+)
+
+// Wants reports whether the writer needs these details.
+func (w *Writer) Wants(d Details) bool { return w.Without&d == 0 }
+
 // Sift appends an event to the record if a filter keeps it. The record gets its own copy of the list of values. filter may be nil.
 func (r *Record) Sift(e *Event, filter Filter) {
 	if filter != nil && !filter(e) && e.Kind != kind.Violation {

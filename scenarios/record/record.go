@@ -137,6 +137,11 @@ func (r *Record) Index(number uint64) int {
 	if i := number - 1; i < uint64(len(r.Events)) && r.Events[i].Number == number {
 		return int(i)
 	}
+	if all := uint64(len(r.Events)); all > 0 { // a long record lacks only old events
+		if i := all - 1 - (r.Events[all-1].Number - number); i < all && r.Events[i].Number == number {
+			return int(i)
+		}
+	}
 	i, found := slices.BinarySearchFunc(r.Events, number, func(e Event, n uint64) int { return cmp.Compare(e.Number, n) })
 	if !found {
 		return -1

@@ -29,6 +29,8 @@ type Writer struct {
 	Stream func(*Event)
 	// Filter gets the events of each step when that step ends. With it, the writer has no Limit. It may be nil.
 	Filter Filter
+	// Without has the details that the run may leave out.
+	Without Details
 	// Observer is for package stage. It may be nil.
 	Observer Observer
 	// NoBuild leaves Summary.Build empty. That hash can need programs that the case never starts.
@@ -36,7 +38,7 @@ type Writer struct {
 
 	record Record
 	number uint64
-	names  map[sim.ProcID]string
+	names  []any // by process: its name as the value of an event, or nil
 	after  []func()
 	// violations has the numbers of the events of that kind, which always stay.
 	violations []uint64
@@ -59,21 +61,23 @@ type Observer interface {
 }
 
 // Name returns the name of a process: "n1". Process 0 is the run itself, and has the name "".
-func (w *Writer) Name(id sim.ProcID) string {
-	name, known := w.names[id]
+func (w *Writer) Name(id sim.ProcID) string { return w.nameValue(id).(string) }
+
+// nameValue returns the name of a process as a value, which all events share.
+func (w *Writer) nameValue(id sim.ProcID) any {
+	if missing := int(id) + 1 - len(w.names); missing > 0 {
+		w.names = append(w.names, make([]any, missing)...)
+	}
 	switch {
-	case known || id == 0:
-		return name
+	case w.names[id] != nil:
+	case id == 0:
+		w.names[id] = ""
 	case w.Vocabulary != nil:
-		name = string(w.Vocabulary.AppendProc(nil, id))
+		w.names[id] = string(w.Vocabulary.AppendProc(nil, id))
 	default:
-		name = fmt.Sprint(id)
+		w.names[id] = fmt.Sprint(id)
 	}
-	if w.names == nil {
-		w.names = make(map[sim.ProcID]string)
-	}
-	w.names[id] = name
-	return name
+	return w.names[id]
 }
 
 // AddProcess declares a process. Its role is server, client or other.
@@ -201,7 +205,7 @@ func (w *Writer) plain(value any) any {
 		}
 		return int64(0)
 	case sim.ProcID:
-		return w.Name(v)
+		return w.nameValue(v)
 	case []int64:
 		return slices.Clone(v)
 	case []string:

@@ -72,7 +72,7 @@ func (a *app) runToExplain(path string, hang time.Duration, passing uint64) (exp
 		if passing > 0 {
 			return explained{}, fmt.Errorf("%s: a record has no programs to run, so --passing needs the seed file", path)
 		}
-		r, err := recordfile.Read(path)
+		r, err := recordfile.ReadPart(path, func(*record.Summary) record.Filter { return explain.Trim })
 		return explained{Record: r, saved: true, cutShort: err == nil && r.CutShort}, err
 	}
 	file, err := a.OpenSeedFile(path, true)
@@ -93,7 +93,7 @@ func (a *app) runToExplain(path string, hang time.Duration, passing uint64) (exp
 	if passing > 0 {
 		expect.Program = "" // the new passing runs name the current build
 	}
-	r, err := recordOfFile(a.Catalogue(), file.Case, expect, nil, a.HangFor(file, hang))
+	r, err := recordOfFile(a.Catalogue(), file.Case, expect, &record.Writer{Without: explain.Unread}, a.HangFor(file, hang))
 	if err == nil {
 		campaign.AddNotes(r, notes)
 		campaign.RenameByRecord(file, r)

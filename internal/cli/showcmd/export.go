@@ -165,11 +165,11 @@ func (a *app) exportRun(cmd *cobra.Command, name string, f *exportFlags) (func(i
 	events, moments := new(record.Writer), explain.NewRecorder()
 	switch {
 	case f.jepsen:
-		events.Filter = times.Note
+		events.Filter, events.Without = times.Note, record.AllDetails
 	case f.porcupine:
-		events.Filter = export.ForPorcupine
+		events.Filter, events.Without = export.ForPorcupine, record.AllDetails
 	case f.perfetto, f.shiviz:
-		events.Filter = moments.Add
+		events.Filter, events.Without = moments.Add, explain.NotInMoments
 	}
 	rec, err := a.namedRecord(cmd, name, f.seed, f.set, f.hang, events)
 	if err != nil {

@@ -73,7 +73,7 @@ func (p *Pager) PageOf(c *scenarios.Case, text []byte, name string) (html []byte
 }
 
 // recordOf is focusedRecord for a page. A page with a program makes the run itself, so a run that passes needs no events here,
-// which cost several times as much as the run.
+// which cost several times as much as the run. One that fails needs only the place of its violation.
 func (p *Pager) recordOf(c *scenarios.Case, text []byte, name string) (*record.Record, scenarios.Expect, error) {
 	cat := p.app.Catalogue()
 	file, err := cat.ParseSeedFile(name, text)
@@ -86,7 +86,11 @@ func (p *Pager) recordOf(c *scenarios.Case, text []byte, name string) (*record.R
 			return guest.WithoutEvents(cat, c, res), file.Expect, nil
 		}
 	}
-	return p.app.focusedRecord(c, text, name, p.hang, nil)
+	events := new(record.Writer)
+	if runsInPage {
+		events.Without = record.AllDetails
+	}
+	return p.app.focusedRecord(c, text, name, p.hang, events)
 }
 
 // countSimilar gives the record of a new failure the seed file that a campaign would write. With real servers and Go tests, only

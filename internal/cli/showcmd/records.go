@@ -1,7 +1,6 @@
 package showcmd
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
@@ -75,9 +74,8 @@ func (a *app) noteDifference(name, difference string) {
 }
 
 // recordOfFile records the case of a seed file. If the name of the current build can need programs that the case does not
-// start, a run with the file's digest gets the file's build. w may be nil.
+// start, a run with the file's digest gets the file's build.
 func recordOfFile(cat *scenarios.Catalogue, c *scenarios.Case, expect scenarios.Expect, w *record.Writer, hang time.Duration) (*record.Record, error) {
-	w = cmp.Or(w, new(record.Writer))
 	system, _ := cat.Describe(c.Scenario) // the run reports the error
 	if w.NoBuild || expect.Program == "" || system.PrepareRun == nil {
 		return campaign.GuardedRecord(cat, c, w, hang)

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/run/kind"
 	"raftsim/raft"
+	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
 
@@ -40,19 +41,30 @@ func (s *Story) RecordState(n *Server) {
 		return
 	}
 	st := &now.raft
-	if n.Host.Running() && !st.Replacing {
-		shown.terms, shown.members = s.logTerms(n, st), n.Host.Configuration()
+	showsLog := n.Host.Running() && !st.Replacing
+	if showsLog {
+		shown.members = n.Host.Configuration()
+	}
+	if !s.record.Wants(record.States) {
+		if now.text != shown.text {
+			s.record.Add(n.Proc, kind.State, now.text)
+		}
+		shown.outline = now
+		return
+	}
+	if showsLog {
+		shown.terms = s.logTerms(n, st)
 		shown.changes = slices.DeleteFunc(slices.Clone(log.changes), func(i uint64) bool { return i < st.FirstIndex || i > st.LastIndex })
 	}
 	shown.outline = now
-	f := as(kind.State, "status", now.status, "role", now.role, "term", st.Term, "vote", sim.ProcID(st.Vote), "leader", sim.ProcID(st.Lead),
+	values := []any{"status", now.status, "role", now.role, "term", st.Term, "vote", sim.ProcID(st.Vote), "leader", sim.ProcID(st.Lead),
 		"commit", st.Commit, "applied", st.Applied, "first", st.FirstIndex, "last", st.LastIndex, "terms", shown.terms, "snapshot", now.snapshot,
 		"voters", procs(shown.members.Voters), "outgoing", procs(shown.members.Outgoing), "learners", procs(shown.members.Learners),
-		"changes", shown.changes, "ahead", now.ahead, "syncs", now.syncs, "durable", now.durable)
+		"changes", shown.changes, "ahead", now.ahead, "syncs", now.syncs, "durable", now.durable}
 	if now.durable < 0 {
-		f.values = f.values[:len(f.values)-2]
+		values = values[:len(values)-2]
 	}
-	s.note(n.Proc, f, now.text)
+	s.record.Add(n.Proc, kind.State, now.text, values...)
 }
 
 func procs(ids []uint64) []sim.ProcID {
@@ -66,10 +78,10 @@ func procs(ids []uint64) []sim.ProcID {
 func (s *Story) outline(n *Server, shown *shownState) outline {
 	h, o, disk := n.Host, shown.outline, n.Disk.Stats()
 	// A clock that drifts changes all the time, so it is read only in the server's own steps and after faults.
-	ahead, record := h.LocalTime()-int64(s.run.Now()), s.record
-	if step := record.Current(); o.status == "" {
+	ahead := h.LocalTime() - int64(s.run.Now())
+	if step := s.record.Current(); o.status == "" {
 		shown.clock, o.durable = ahead, -1
-	} else if step == nil || step.Proc == "" || step.Proc == record.Name(n.Proc) {
+	} else if step == nil || step.Proc == "" || step.Proc == s.record.Name(n.Proc) {
 		o.ahead = (ahead - shown.clock) / int64(time.Millisecond)
 	}
 	o.syncs = disk.Syncs - disk.Completed - disk.SyncsLost - disk.SyncsLanded

@@ -65,7 +65,7 @@ func (c *Collector) keeps(e *record.Event) bool {
 	if c.hasCommands || !c.hasMessages || isFinding {
 		return true
 	}
-	e.Values = nil
+	e.Values, c.Events.Without = nil, record.Lines|record.Messages
 	return e.Text != "" || e.Kind == kind.Log || c.texts[e.Number] != ""
 }
 

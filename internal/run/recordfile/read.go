@@ -175,6 +175,9 @@ func (p *parser) read(line []byte) error {
 	p.seen++
 	p.step = max(p.step, e.Step)
 	r.Sift(e, p.filter)
+	if p.seen == p.events/sampleShare { // a list that grows would leave its copies behind
+		p.makeRoom((len(r.Events) + 1) * (sampleShare + 1))
+	}
 	return nil
 }
 
@@ -202,15 +205,24 @@ func (p *parser) readHeader(line string) error {
 	return err
 }
 
-// chooseEvents sets the filter, or makes room for all events.
+// The events that stay of this fraction of a record show how many will stay of the rest.
+const sampleShare = 32
+
+// makeRoom makes room for a number of events in all.
+func (p *parser) makeRoom(events int) {
+	const shortLine = 64 // the first line of a corrupted file can announce any number
+	all := p.record.Events
+	events = min(events, p.events, int(p.size/shortLine))
+	p.record.Events = slices.Grow(all, max(events-len(all), 0))
+}
+
+// chooseEvents sets the filter.
 func (p *parser) chooseEvents() {
 	var wanted record.Filter
 	if p.choose != nil {
 		wanted = p.choose(&p.record.Summary)
 	}
 	if wanted == nil {
-		const shortLine = 64 // the first line of a corrupted file can announce any number
-		p.record.Events = slices.Grow(p.record.Events, min(p.events, int(p.size/shortLine)))
 		return
 	}
 	named := make(map[uint64]bool)

@@ -23,12 +23,16 @@ type recorder struct {
 	began      []uint64           // the first event of each step
 	flights    map[uint32]*flight // by the handle of the packet
 	procs      []sim.ProcID
+	types      []any // of messages, by their kind
 	cut        map[[2]sim.ProcID]bool
 	linksMoved bool // a link may have been cut or opened
 	found      checker.Findings
 	violations int // that have their events
 	buffer     []byte
 }
+
+// mostValues is the number of names and values that an event of a step or a message can have. A list of that size stays on the stack.
+const mostValues = 12
 
 // flight is a packet that was sent. A doubled one has two arrivals.
 type flight struct {
@@ -51,6 +55,11 @@ func (r *Run) startRecord(s *Setup) {
 	t := &recorder{run: r, events: r.Events, next: s.Tracer, observer: s.Network.Observer, flights: make(map[uint32]*flight), cut: make(map[[2]sim.ProcID]bool)}
 	if t.observer == nil {
 		t.observer, _ = s.Tracer.(network.Observer)
+	}
+	if spec := r.Vocabulary.Spec(network.PurposeLost); spec != nil {
+		for _, name := range spec.Kinds {
+			t.types = append(t.types, name)
+		}
 	}
 	if r.Findings.Added == nil {
 		r.Findings.Added = r.added
@@ -82,7 +91,11 @@ func (t *recorder) Step(n uint64, ev sim.Event, line []byte, digest uint64) {
 		if proc >= RefereeProc {
 			proc = 0
 		}
-		first = t.events.Begin(n, ev.At, cause, proc, kind.Step, "", "what", stepName(ev.Kind), "line", t.withoutProcess(line, proc))
+		values := append(make([]any, 0, mostValues), "what", stepName(ev.Kind))
+		if t.events.Wants(record.Lines) {
+			values = append(values, "line", t.withoutProcess(line, proc))
+		}
+		first = t.events.Begin(n, ev.At, cause, proc, kind.Step, "", values...)
 	}
 	t.began = append(t.began, first)
 	mayEndPartition := len(t.cut) > 0 && ev.Kind >= FirstProtocolEvent
@@ -103,7 +116,8 @@ func stepName(event uint8) string {
 }
 
 func (t *recorder) withoutProcess(line []byte, proc sim.ProcID) string {
-	return string(bytes.TrimPrefix(line, append(append(t.buffer[:0], t.events.Name(proc)...), ' ')))
+	t.buffer = append(append(t.buffer[:0], t.events.Name(proc)...), ' ')
+	return string(bytes.TrimPrefix(line, t.buffer))
 }
 
 // arrive begins a step in which a packet arrives.
@@ -111,13 +125,18 @@ func (t *recorder) arrive(n uint64, ev sim.Event, line []byte, f *flight) uint64
 	if s := f.second; s != nil && !s.arrived && s.Arrives == ev.At && (f.arrived || f.Arrives != ev.At) {
 		f = s
 	}
-	s, text := f.Subject.Subject(), t.withoutProcess(line, ev.To)
+	s := f.Subject.Subject()
+	values := append(make([]any, 0, mostValues), "from", s.A, "type", t.typeOf(&s), "epoch", s.Epoch)
 	if why := t.run.Network.Loss(ev.Payload); why != "" {
-		return t.events.Begin(n, ev.At, f.sent, ev.To, kind.Lost, "", "from", s.A, "type", t.typeOf(&s), "epoch", s.Epoch, "why", why, "line", text)
+		return t.events.Begin(n, ev.At, f.sent, ev.To, kind.Lost, "", append(values, "why", why, "line", t.withoutProcess(line, ev.To))...)
 	}
-	t.buffer = t.run.Network.Describe(ev.Payload, t.buffer[:0], t.run.Vocabulary)
-	_, content, _ := strings.Cut(text, string(t.buffer))
-	values := []any{"from", s.A, "type", t.typeOf(&s), "epoch", s.Epoch, "line", text, "content", strings.TrimSpace(content)}
+	if t.events.Wants(record.Lines) {
+		text := t.withoutProcess(line, ev.To)
+		values = append(values, "line", text)
+		if t.events.Wants(record.Messages) {
+			values = append(values, "content", t.contentOf(ev.Payload, text))
+		}
+	}
 	if f.arrived {
 		values = append(values, "again", 1)
 	}
@@ -125,9 +144,17 @@ func (t *recorder) arrive(n uint64, ev sim.Event, line []byte, f *flight) uint64
 	return t.events.Begin(n, ev.At, f.sent, ev.To, kind.Delivered, "", values...)
 }
 
-func (t *recorder) typeOf(s *sim.Subject) string {
-	if spec := t.run.Vocabulary.Spec(network.PurposeLost); spec != nil && int(s.Kind) < len(spec.Kinds) {
-		return spec.Kinds[s.Kind]
+// contentOf returns what the line of a step says after the description of its packet.
+func (t *recorder) contentOf(packet uint32, line string) string {
+	t.buffer = t.run.Network.Describe(packet, t.buffer[:0], t.run.Vocabulary)
+	_, content, _ := strings.Cut(line, string(t.buffer))
+	return strings.TrimSpace(content)
+}
+
+// typeOf returns the type of a message as a value, which all events share.
+func (t *recorder) typeOf(s *sim.Subject) any {
+	if int(s.Kind) < len(t.types) {
+		return t.types[s.Kind]
 	}
 	return "message"
 }
@@ -147,9 +174,13 @@ func (t *recorder) PacketSent(p network.Passage) {
 	if p.Way != network.WayOpen {
 		arrives = -1
 	}
-	t.buffer = t.run.Vocabulary.AppendKey(t.buffer[:0], p.Subject)
-	_, key, _ := bytes.Cut(t.buffer, []byte(" "))
-	f := &flight{Passage: p, sent: t.events.Add(s.A, kind.Sent, "", "to", s.B, "type", t.typeOf(&s), "epoch", s.Epoch, "key", string(key), "arrives", arrives)}
+	values := make([]any, 0, mostValues)
+	if t.events.Wants(record.Messages) {
+		t.buffer = t.run.Vocabulary.AppendKey(t.buffer[:0], p.Subject)
+		_, key, _ := bytes.Cut(t.buffer, []byte(" "))
+		values = append(values, "to", s.B, "type", t.typeOf(&s), "epoch", s.Epoch, "key", string(key), "arrives", arrives)
+	}
+	f := &flight{Passage: p, sent: t.events.Add(s.A, kind.Sent, "", values...)}
 	switch first := t.flights[p.Handle]; {
 	case p.Way != network.WayOpen:
 		why := [...]string{network.WayLost: "fault", network.WayCut: "cut", network.WayDropped: "queue"}[p.Way]

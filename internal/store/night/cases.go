@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/tools/explain"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
+	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
 
@@ -401,7 +402,7 @@ func (s *Shard) explanation(c *liveCase, identity string) string {
 	if cat.CheckRepeats(c.Scenario, "explain") != nil {
 		return ""
 	}
-	rec, err := campaign.GuardedRecord(cat, c.made, nil, s.config.Hang)
+	rec, err := campaign.GuardedRecord(cat, c.made, &record.Writer{Without: explain.Unread}, s.config.Hang)
 	if err != nil {
 		s.omit(PartExplanation, c.Identity, err)
 		return ""

@@ -138,7 +138,7 @@ func Explain(cat *scenarios.Catalogue, c *scenarios.Case, signature string) (*Ex
 	if err := cat.CheckRepeats(c.Scenario, "explain"); err != nil {
 		return nil, err
 	}
-	r, _, err := scenarios.NewRunner(cat).Record(c, nil, nil)
+	r, _, err := scenarios.NewRunner(cat).Record(c, &record.Writer{Without: Unread}, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -90,6 +90,9 @@ func RecordingOf(rec *record.Record) *Recording {
 	return m.Finish(rec)
 }
 
+// NotInMoments has the details that a Recorder does not read.
+const NotInMoments = record.Messages | record.States
+
 // Recorder turns events into moments while a run is made or read, so that the events need no memory.
 type Recorder struct {
 	recording Recording

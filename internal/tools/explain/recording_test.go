@@ -32,3 +32,23 @@ func TestRecorderHearsLaterWords(t *testing.T) {
 		t.Errorf("%q at %v", told, r.Times)
 	}
 }
+
+// A run that leaves out the details that a tool does not read gives that tool the same result.
+func TestToolsNeedNoOtherDetails(t *testing.T) {
+	values := func(r *record.Record) (n int) {
+		for _, e := range r.Events {
+			n += len(e.Values)
+		}
+		return n
+	}
+	for _, scenario := range []string{"canary", "membership"} {
+		whole, part := recorded(t, scenario, 2, nil), recorded(t, scenario, 2, &record.Writer{Without: NotInMoments})
+		if !reflect.DeepEqual(RecordingOf(part), RecordingOf(whole)) || values(part) > values(whole)/2 {
+			t.Errorf("%s: the moments differ, or %d of %d values stay", scenario, values(part), values(whole))
+		}
+	}
+	whole, part := recorded(t, "canary", 2, nil), recorded(t, "canary", 2, &record.Writer{Without: Unread})
+	if !reflect.DeepEqual(explanationOf(t, part), explanationOf(t, whole)) || values(part) >= values(whole) {
+		t.Errorf("the explanations differ, or %d of %d values stay", values(part), values(whole))
+	}
+}
