@@ -38,17 +38,20 @@ func (r *Runner) Record(c *Case, w *record.Writer, stop sim.Stopper) (*record.Re
 	return r.recordOnce(c, &system, again, stop)
 }
 
-// A second run could only use the room of the events after the violation. It is worth its time if they are more than this fraction of all.
-const shareOfLaterEvents = 8
+// A full writer keeps between a half and all of its limit. So if the whole part of a record has this many times as many events before
+// the violation as after it, a second run could give about twice the past at best, which is not worth its time.
+const earlierPerLaterEvent = 7
 
-// hasPastOfViolation reports whether a record that has dropped events has about as many before its first finding as it can have.
+// hasPastOfViolation reports whether a record that has dropped events has enough of them before its first finding.
 func hasPastOfViolation(rec *record.Record) bool {
 	first := &rec.Findings[0]
 	if writerKnewIt := first.At > 0 && len(rec.Findings) == 1; writerKnewIt {
 		return true
 	}
 	at := rec.Index(first.Shows)
-	isNearEnd := (len(rec.Events)-at)*shareOfLaterEvents < len(rec.Events)
+	wholeFrom := slices.IndexFunc(rec.Events, func(e record.Event) bool { return e.At >= rec.WholeFrom })
+	earlier, later := at-wholeFrom, len(rec.Events)-at
+	isNearEnd := wholeFrom >= 0 && earlier > later*earlierPerLaterEvent
 	return rec.Events[at].At <= rec.WholeUntil && (rec.WholeFrom == 0 || isNearEnd)
 }
 

@@ -7,7 +7,7 @@ import (
 	"raftsim/sim"
 )
 
-// A long run is made again only if its record can then have many more events before the violation.
+// A long run is made again unless most of the whole part of its record lies before the violation.
 func TestHasPastOfViolation(t *testing.T) {
 	const first, last = 101, 200 // the numbers and times of the events that stay
 	for name, c := range map[string]struct {
@@ -17,6 +17,8 @@ func TestHasPastOfViolation(t *testing.T) {
 	}{
 		"near the end":              {shows: 195, from: first, until: last, want: true},
 		"in the middle":             {shows: 150, from: first, until: last},
+		"before the whole part":     {shows: 195, from: 197, until: last},
+		"early in the whole part":   {shows: 195, from: 190, until: last},
 		"with all earlier events":   {shows: 150, until: last, want: true},
 		"after the last whole time": {shows: 195, from: first, until: 190},
 	} {
