@@ -62,7 +62,7 @@ func newSource() *source { return &source{tests: make(map[string]*gotest.System)
 
 const serversHelp = `
 
-Real servers are your own programs. They run unmodified on a simulated Linux: Go programs on amd64 or arm64, and programs with cgo or in other
+Real servers are your own programs. They run on a simulated Linux, without changes to their source: Go programs on amd64 or arm64, and programs with cgo or in other
 languages on amd64. To begin, run init cluster. It writes a cluster.toml, and --cluster makes a command test its servers. Their seed files need no flag. Without --cluster or such a file, a command tests the built-in Raft.`
 
 // Extend implements subject.Source.

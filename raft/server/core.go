@@ -8,6 +8,9 @@ import "raftsim/raft"
 //
 // The data of entries never changes. Everything else in a Ready belongs to the core again at the
 // next call of Ready. Arguments belong to the caller again when the call returns.
+//
+// If Ready can hold back entries that are already in the leader's log, add the method
+// Entry(index uint64) (raft.Entry, bool), so that the checkers can read them.
 type Core interface {
 	// Step handles a message from another member. An error means that the core ignored it.
 	Step(now int64, m *raft.Message) error

@@ -41,7 +41,7 @@ var (
 	keyTimeJump = declare(snapshotKeys, "time_jump", aDuration(0, LongestTimeJump), about{
 		doc: "Some runs move the clocks forward by at most this time, so that slow timers fire. Keep it below the lifetime of your " +
 			"values and credentials. `\"0s\"` turns it off.",
-		example: `"30m"`, otherwise: "3h; 0s for locks without `ttl`, and if a step captures a value",
+		example: `"30m"`, otherwise: "3h; 0s for locks without `ttl`, and if a `[[step]]` captures a value",
 	})
 	keyFrequent = declare(snapshotKeys, "frequent", aFlag().or(true), about{
 		doc: "If your server uses hashicorp/raft or etcd's Raft, some seeds make that library take many snapshots. `false` turns " +
