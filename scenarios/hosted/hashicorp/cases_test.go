@@ -20,28 +20,29 @@ import (
 // program and this version of Go.
 type defect struct {
 	name, rule string
-	found      []uint64 // seeds of the scenario mixed with which a campaign finds it
+	found      []uint64 // seeds of the scenario mixed with which a campaign finds it, as LIVE/no-progress
 }
 
 var defects = []defect{
-	{"alone", "LIVE/no-progress", []uint64{674}},
-	{"unknown", "LIVE/no-progress", []uint64{580}},
-	{"livelock", "LIVE/no-convergence", []uint64{780}},
-	{"transfer", "LIVE/no-progress", nil},
+	{"alone", "LIVE/no-progress", nil},
+	{"unknown", "LIVE/no-progress", nil},
+	{"livelock", "LIVE/no-convergence", []uint64{1501}},
+	{"transfer", "LIVE/no-progress", []uint64{70, 214, 598}},
 	{"vote", "SMS/apply-gap", nil},
 	{"forgotten", "LIVE/no-convergence", nil},
 }
 
-// check runs the case and the seeds of the defect. All must break a rule, or pass if it is empty.
-func (d defect) check(t *testing.T, cat *scenarios.Catalogue, r *scenarios.Runner, rule string) {
+// check runs the case and the seeds of the defect. All must break their rule, or pass if the library has the patch.
+func (d defect) check(t *testing.T, cat *scenarios.Catalogue, r *scenarios.Runner, isPatched bool) {
 	t.Helper()
 	results := []*scenarios.Result{replay(t, r, caseOf(t, cat, d.name))}
+	rules := []string{d.rule}
 	for _, seed := range d.found {
-		results = append(results, run(t, cat, r, seed))
+		results, rules = append(results, run(t, cat, r, seed)), append(rules, "LIVE/no-progress")
 	}
 	for n, res := range results {
-		if res.Signature != rule || rule == "" && res.Verdict != scenarios.Pass {
-			t.Errorf("%s, run %d of the case and the seeds %v: %v, %v, want the rule %q", d.name, n+1, d.found, res.Verdict, res.Violations, rule)
+		if isPatched && res.Verdict != scenarios.Pass || !isPatched && res.Signature != rules[n] {
+			t.Errorf("%s, run %d of the case and the seeds %v: %v, %v, with the patch: %v", d.name, n+1, d.found, res.Verdict, res.Violations, isPatched)
 		}
 	}
 }
@@ -52,12 +53,12 @@ func (d defect) check(t *testing.T, cat *scenarios.Catalogue, r *scenarios.Runne
 func TestCasesFailUntilPatched(t *testing.T) {
 	cat, r := runner(t)
 	for _, d := range defects {
-		d.check(t, cat, r, d.rule)
+		d.check(t, cat, r, false)
 	}
 	for together := range slices.Chunk(defects, testlevel.Size(len(defects), 1)) {
 		cat, r := runnerOf(t, compile(t, "-modfile", patched(t, together)))
 		for _, d := range together {
-			d.check(t, cat, r, "")
+			d.check(t, cat, r, true)
 		}
 	}
 }
@@ -82,6 +83,14 @@ func TestHungDiskStopsCluster(t *testing.T) {
 	c.Overrides = slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return d.Key.Purpose() == hosted.PurposeHang })
 	if res := replay(t, r, c); res.Verdict != scenarios.Pass {
 		t.Errorf("without the hang: %v, %v", res.Verdict, res.Violations)
+	}
+}
+
+// In this seed, a transfer of leadership makes the first barrier of a new leader fail. That leader must still answer reads.
+func TestLeaderTriesItsBarrierAgain(t *testing.T) {
+	cat, r := runner(t)
+	if res := run(t, cat, r, 1052); res.Verdict != scenarios.Pass {
+		t.Errorf("%v: %v", res.Verdict, res.Violations)
 	}
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -17,11 +18,19 @@ type reader struct {
 	term    atomic.Uint64 // in which this server leads and has applied all earlier entries
 }
 
-// begin makes the leader of a term ready for reads.
+// barrierPause is the time between two attempts of a leader to pass its barrier.
+const barrierPause = 100 * time.Millisecond
+
+// begin makes the leader of a term ready for reads. The library refuses the barrier during a transfer of leadership, which
+// can fail and leave this server in office.
 func (r *reader) begin(term uint64) {
-	if r.raft.Barrier(0).Error() == nil {
-		r.term.Store(term)
+	for r.raft.Barrier(0).Error() != nil {
+		if r.raft.State() != raft.Leader || r.raft.CurrentTerm() != term {
+			return
+		}
+		time.Sleep(barrierPause)
 	}
+	r.term.Store(term)
 }
 
 func (r *reader) read(command []byte) ([]byte, error) {
