@@ -76,9 +76,15 @@ func TestToolchains(t *testing.T) {
 	if testlevel.Night() {
 		toolchains = append(toolchains, "go1.26.8")
 	}
-	for _, toolchain := range toolchains {
+	for i, toolchain := range toolchains {
 		t.Setenv("GOTOOLCHAIN", toolchain)
-		binary := mustBuild(t, build.Source{Dir: "testdata/guest"})
+		dir := "testdata/guest"
+		if isOlder := i > 0; isOlder { // the module of raftsim needs the newer version
+			dir = t.TempDir()
+			check(t, os.CopyFS(dir, os.DirFS("testdata/guest")))
+			check(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module guest\n\ngo 1.26\n"), 0o644))
+		}
+		binary := mustBuild(t, build.Source{Dir: dir})
 		for _, mode := range []string{"churn", "files", "descriptors", "machine"} {
 			var digests [3]uint64
 			for i := range digests {

@@ -26,7 +26,7 @@ type suite struct {
 	// beginning of the names of those tests.
 	needs   map[string][]string
 	limits  map[string]string // what a failing test says, with the limit of the simulator behind it
-	leftOut map[string]string // tests and subtests that never end or take many minutes, with the limit behind that
+	leftOut map[string]string // tests and subtests that never end, take many minutes, or fail everywhere, with the reason
 	timed   []string          // tests that demand that work in memory takes time, and run with build.Source.ClockTakesTime
 	flaky   map[string]string // tests that have a race of their own, with that race; one of flakySeeds seeds must pass
 }
@@ -217,6 +217,7 @@ var longSuites = []suite{
 		flaky:  map[string]string{"TestLargeKeys": "it prints the files after a flush, and a compaction in the background changes them"},
 		leftOut: map[string]string{
 			"TestWALFailoverRandomized": "a ticker of 1 µs is always due, so its loop never yields",
+			"TestLSMViewURL":            "it fails outside the simulator too: it expects the bytes that zlib wrote before Go 1.27",
 		},
 	},
 	{
