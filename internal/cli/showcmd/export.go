@@ -167,7 +167,7 @@ func (a *app) exportRun(cmd *cobra.Command, name string, f *exportFlags) (func(i
 	case f.jepsen:
 		events.Filter, events.Without = times.Note, record.AllDetails
 	case f.porcupine:
-		events.Filter, events.Without = export.ForPorcupine, record.AllDetails
+		events.Filter, events.Without = export.ForPorcupine, record.Lines|record.Messages|record.States
 	case f.perfetto, f.shiviz:
 		events.Filter, events.Without = moments.Add, explain.NotInMoments
 	}

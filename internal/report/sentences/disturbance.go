@@ -14,16 +14,16 @@ import (
 )
 
 // Message names a type of message in words: "request for a vote".
-func Message(name string) string {
-	return cmp.Or(map[string]string{
-		"app": "append", "app-resp": "response to an append", "heartbeat-resp": "response to a heartbeat",
-		"vote": "request for a vote", "vote-resp": "response to a request for a vote",
-		"pre-vote": "request for a pre-vote", "pre-vote-resp": "response to a request for a pre-vote",
-		"snap": "piece of a snapshot", "snap-resp": "response to a piece of a snapshot",
-		"timeout-now": "request to start an election", "read-index": "question for a read index",
-		"read-index-resp": "response to a question for a read index", "beacon": "announcement of the leader",
-		"forward": "forwarded request",
-	}[name], name)
+func Message(name string) string { return cmp.Or(messageNames[name], name) }
+
+var messageNames = map[string]string{
+	"app": "append", "app-resp": "response to an append", "heartbeat-resp": "response to a heartbeat",
+	"vote": "request for a vote", "vote-resp": "response to a request for a vote",
+	"pre-vote": "request for a pre-vote", "pre-vote-resp": "response to a request for a pre-vote",
+	"snap": "piece of a snapshot", "snap-resp": "response to a piece of a snapshot",
+	"timeout-now": "request to start an election", "read-index": "question for a read index",
+	"read-index-resp": "response to a question for a read index", "beacon": "announcement of the leader",
+	"forward": "forwarded request",
 }
 
 // IsPacket reports whether a type of message is one of TCP or UDP. Such a type says nothing about what a
@@ -43,6 +43,16 @@ func Of(v *sim.Vocabulary, d sim.Disturbance) string {
 	name := func(id sim.ProcID) string { return string(v.AppendProc(nil, id)) }
 	a, b := name(s.A), name(s.B)
 	long := Roughly(time.Duration(d.Value.For))
+	switch spec.Name { // a run can have thousands of these, and they need none of the work below
+	case "lost":
+		return message(spec, &s, a, b) + " is lost"
+	case "late":
+		return message(spec, &s, a, b) + " takes " + long + " longer"
+	case "doubled":
+		return message(spec, &s, a, b) + " arrives twice, the second time " + long + " later"
+	case "corrupt":
+		return message(spec, &s, a, b) + " arrives with a changed bit"
+	}
 	_, value, _ := strings.Cut(v.Line(d), " = ")
 	last := value[strings.LastIndexByte(value, ' ')+1:]
 	side := List(sideOf(v, d))
@@ -52,14 +62,6 @@ func Of(v *sim.Vocabulary, d sim.Disturbance) string {
 		term = fmt.Sprintf(" in term %d", s.Epoch)
 	}
 	switch spec.Name {
-	case "lost":
-		return fmt.Sprintf("%s is lost", message(spec, &s, a, b))
-	case "late":
-		return fmt.Sprintf("%s takes %s longer", message(spec, &s, a, b), long)
-	case "doubled":
-		return fmt.Sprintf("%s arrives twice, the second time %s later", message(spec, &s, a, b), long)
-	case "corrupt":
-		return fmt.Sprintf("%s arrives with a changed bit", message(spec, &s, a, b))
 	case "isolate":
 		way, clients := strings.CutSuffix(last, "-clients")
 		text := map[string]string{"both": "exchanges no messages", "inbound": "receives no messages", "outbound": "sends messages that do not arrive"}[way]

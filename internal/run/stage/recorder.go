@@ -31,8 +31,8 @@ type recorder struct {
 	buffer     []byte
 }
 
-// mostValues is the number of names and values that an event of a step or a message can have. A list of that size stays on the stack.
-const mostValues = 12
+// mostValues is the number of names and values that an event of a step, a message or a fault can have. A list of that size stays on the stack.
+const mostValues = 16
 
 // flight is a packet that was sent. A doubled one has two arrivals.
 type flight struct {
@@ -195,28 +195,37 @@ func (t *recorder) PacketSent(p network.Passage) {
 // Disturbed implements sim.DisturbanceTracer.
 func (t *recorder) Disturbed(at sim.Time, line []byte) {
 	t.Lineage.Disturbed(at, line)
-	v := t.run.Vocabulary
-	if d, err := v.ParseLine(string(line)); err == nil { // an aim that has found its target has no line: the fault that it became follows
-		t.fault(at, d)
-	}
+	t.fault(at, string(line))
 	if next, ok := t.next.(sim.DisturbanceTracer); ok {
 		next.Disturbed(at, line)
 	}
 }
 
-func (t *recorder) fault(at sim.Time, d sim.Disturbance) {
+func isOfOnePacket(spec *sim.Spec) bool { return spec.Fields&sim.FieldB != 0 && !spec.Timed }
+
+func (t *recorder) fault(at sim.Time, line string) {
 	v := t.run.Vocabulary
-	spec := v.Spec(d.Key.Purpose())
-	d.Alias = 0
-	line := v.Line(d)
-	values := []any{"name", spec.Name, "class", v.Class(d).String(), "line", line, "strikes", stricken(v, d, line), "timed", spec.Timed}
+	name, _, _ := strings.Cut(line, " ")
+	spec := v.Lookup(name)
+	if spec == nil || isOfOnePacket(spec) && !t.events.Wants(record.PacketFaults) {
+		return
+	}
+	d, err := v.ParseLine(line)
+	if err != nil { // an aim that has found its target has no line: the fault that it became follows
+		return
+	}
+	if d.Alias != 0 {
+		d.Alias = 0
+		line = v.Line(d)
+	}
+	values := append(make([]any, 0, mostValues), "name", spec.Name, "class", v.Class(d).String(), "line", line, "strikes", stricken(v, d, line), "timed", spec.Timed)
 	if spec.Label != "" {
 		values = append(values, "label", spec.Label)
 	}
 	if d.Value.For > 0 {
 		values = append(values, "for", d.Value.For)
 	}
-	if isOfOnePacket := spec.Fields&sim.FieldB != 0 && !spec.Timed; isOfOnePacket {
+	if isOfOnePacket(spec) {
 		values = append(values, "message", 1)
 	}
 	text := line

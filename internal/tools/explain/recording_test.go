@@ -47,7 +47,14 @@ func TestToolsNeedNoOtherDetails(t *testing.T) {
 			t.Errorf("%s: the moments differ, or %d of %d values stay", scenario, values(part), values(whole))
 		}
 	}
-	whole, part := recorded(t, "canary", 2, nil), recorded(t, "canary", 2, &record.Writer{Without: Unread})
+	var wholeTimes, partTimes StepTimes
+	isOfPacket := func(e record.Event) bool { return e.Kind == kind.Fault && e.Int("message") == 1 }
+	whole := recorded(t, "mixed", 2, &record.Writer{Stream: func(e *record.Event) { wholeTimes.Note(e) }})
+	part := recorded(t, "mixed", 2, &record.Writer{Stream: func(e *record.Event) { partTimes.Note(e) }, Without: record.AllDetails})
+	if !slices.Equal(partTimes, wholeTimes) || slices.ContainsFunc(part.Events, isOfPacket) || !slices.ContainsFunc(whole.Events, isOfPacket) {
+		t.Error("the times of steps differ, or only the whole record must have faults of packets")
+	}
+	whole, part = recorded(t, "canary", 2, nil), recorded(t, "canary", 2, &record.Writer{Without: Unread})
 	if !reflect.DeepEqual(explanationOf(t, part), explanationOf(t, whole)) || values(part) >= values(whole) {
 		t.Errorf("the explanations differ, or %d of %d values stay", values(part), values(whole))
 	}
