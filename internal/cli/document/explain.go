@@ -76,7 +76,7 @@ func OfExplanation(s *record.Summary, e *explain.Explanation) *Report {
 	}
 	return &Report{
 		Verdict: scenarios.Violation.String(), Signature: e.Violation.Signature(), Scenario: s.Scenario, Seed: scenarios.FormatSeed(s.Seed),
-		Violations: []Violation{ViolationOf(e.Violation)}, Explain: r,
+		Digest: scenarios.FormatDigest(s.Digest), Violations: []Violation{ViolationOf(e.Violation)}, Explain: r,
 	}
 }
 

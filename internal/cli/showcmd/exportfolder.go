@@ -45,7 +45,7 @@ func (a *app) exportFolder(cmd *cobra.Command, name string, f *exportFlags) erro
 	}
 	a.noteDropped(rec)
 	if len(folders[0].Machines) == 0 {
-		fmt.Fprintf(a.Err(), "%s: the folder has no files, goroutines and whole responses: those need a seed file of real servers or Go tests, and not a record\n", a.Name())
+		fmt.Fprintf(a.Err(), "%s: the folder has no files, goroutines and whole responses: only a seed file of real servers or Go tests gives those\n", a.Name())
 	}
 	_, err = io.WriteString(a.Out(), describeFolders(folders))
 	return exit.Unwritten(err)

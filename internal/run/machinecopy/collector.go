@@ -61,7 +61,7 @@ func (c *Collector) keeps(e *record.Event) bool {
 	c.last = record.Event{Number: e.Number, At: e.At}
 	c.hasCommands = c.hasCommands || e.Kind == kind.Command
 	c.hasMessages = c.hasMessages || e.Kind == kind.Sent
-	isFinding := e.Kind == kind.Violation // the writer finds it by its values
+	isFinding := e.Kind == kind.Violation // the writer finds it by its values, and the folder names its rule
 	if c.hasCommands || !c.hasMessages || isFinding {
 		return true
 	}

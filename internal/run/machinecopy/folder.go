@@ -113,6 +113,9 @@ func (c *Collector) linesUntil(s snapshot, r *record.Record) map[string][]byte {
 	for i := range r.Events {
 		e := &r.Events[i]
 		text, name := cmp.Or(c.texts[e.Number], e.Text), fileOf(e)
+		if e.Kind == kind.Violation {
+			text = "breaks " + e.Str("rule") + ": " + text
+		}
 		hasHappened := e.At <= s.Last() || e.Number <= s.ended[e.Proc]
 		if hasHappened && (text != "" || e.Kind == kind.Log) {
 			line := printable(cmp.Or(e.Proc, "!") + " " + text)

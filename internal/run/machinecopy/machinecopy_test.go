@@ -69,6 +69,15 @@ func TestNamesStayInside(t *testing.T) {
 	}
 }
 
+func TestViolationNamesItsRule(t *testing.T) {
+	rule := []record.Value{{Name: "rule", Is: "ES/term-went-back"}}
+	dir, err := export(t, nil, record.Event{Number: 1, Proc: "n1", Kind: kind.Violation, Text: "term 0 after term 1", Values: rule})
+	events, _ := os.ReadFile(dir + "/end/events")
+	if err != nil || !strings.Contains(string(events), "n1 breaks ES/term-went-back: term 0 after term 1\n") {
+		t.Errorf("%v\n%s", err, events)
+	}
+}
+
 func TestSortKeepsTheOrder(t *testing.T) {
 	dir, err := export(t, nil,
 		record.Event{Number: 9, At: 9e9, Proc: "n1", Kind: kind.Log, Text: "c\n"},

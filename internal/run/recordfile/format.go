@@ -162,10 +162,10 @@ func parseValue(raw jsontext.Value) (is any, err error) {
 
 func parseList(raw jsontext.Value) (is any, err error) {
 	var items []jsontext.Value
-	if err := json.Unmarshal(raw, &items); err != nil || len(items) == 0 {
+	if err := json.Unmarshal(raw, &items); err != nil {
 		return nil, err
 	}
-	if items[0].Kind() == '"' {
+	if len(items) > 0 && items[0].Kind() == '"' {
 		return parseItems[string](items)
 	}
 	return parseItems[int64](items)

@@ -199,3 +199,16 @@ func TestReadPart(t *testing.T) {
 		t.Errorf("the filter has seen %d events: %+v, %v", seen, got, err)
 	}
 }
+
+// An empty list says more than a missing value: a leader without votes is not a leader whose votes are unknown.
+func TestEmptyListStaysAList(t *testing.T) {
+	text := strings.Replace(written(t), `["n1"]`, `[]`, 1)
+	r, err := Parse("empty.record", []byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var again bytes.Buffer
+	if err := Write(&again, r); err != nil || again.String() != text || r.Events[1].Value("names") == nil {
+		t.Errorf("%v:\n%s", err, &again)
+	}
+}

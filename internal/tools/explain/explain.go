@@ -50,6 +50,8 @@ type Explanation struct {
 	Waits, Errors []string
 	// Stopped is when the answers stopped at a standstill. It is 0 if the violation names no operation without an answer.
 	Stopped sim.Time
+	// Unanswered says which operations that is about, if others still get answers: "get of c1". Otherwise it is "".
+	Unanswered string
 	// LastLines has the last distinct log lines of a server that crashed, or of all servers at a standstill.
 	LastLines []Event
 	// LeftOut says which events the record lacks; "" if it is whole.
@@ -216,7 +218,7 @@ func (e *Explanation) addDetails(h *history, last Event) {
 		e.Stack, e.Losses, e.LastLines = h.stack(), h.losses(), h.lastLines(last.Procs, linesBeforeCrash)
 	case f.Property == checker.Liveness, f.Property == checker.Bound && e.real:
 		e.Servers, e.drawsLogs = h.states()
-		e.goroutines, e.Stopped = h.goroutines(), h.stopped()
+		e.goroutines, e.Stopped, e.Unanswered = h.goroutines(), h.stopped(), h.unanswered()
 		for _, g := range e.goroutines {
 			e.Stack = append(e.Stack, g.String())
 		}

@@ -179,6 +179,23 @@ func TestAnswersStop(t *testing.T) {
 			t.Errorf("with c1#%d the answers stop at %v, want %v", number, got, want)
 		}
 	}
+	r.Findings[0].Against = checker.Evidence{}.With(1, 8)
+	if got := explanationOf(t, r).Unanswered; got != "get of c1" {
+		t.Errorf("the writes get answers, but the standstill is that of %q", got)
+	}
+}
+
+// A standstill shows first what servers wait for, and how far behind a log is that ends before the picture.
+func TestStandstillOfALaggingServer(t *testing.T) {
+	p := newPlay()
+	for i, server := range []string{"east", "west"} {
+		p.add(server, kind.State, "", "status", "up", "role", "follower", "term", 1, "first", 1, "last", 900-300*i, "terms", []int64{1, 1})
+	}
+	p.timer("east")
+	p.add("c1", kind.Waits, "waits for a response")
+	p.add("east", kind.Waits, "waits for west")
+	text := written(t, explanationOf(t, p.broken(checker.Liveness, "")), TextOptions{})
+	mustContain(t, text, "(300 entries behind)", "east waits for west. c1 waits for a response.")
 }
 
 func TestLinesWithANameOfTheViolationAreShown(t *testing.T) {

@@ -12,19 +12,36 @@ import (
 	"raftsim/sim"
 )
 
-// waits says which process waits for which one when the violation shows.
-func (h *history) waits() (all []string) {
+// waits says which process waits for which one when the violation shows. Servers come first: many clients would hide them.
+func (h *history) waits() []string {
+	var servers, others []string
 	for i := range h.Events {
 		e := &h.Events[i]
 		if e.Kind != kind.Waits || e.At != h.shows.At || e.Int("mark") < 0 {
 			continue
 		}
 		text := e.Proc + " " + sim.Printable(cmp.Or(e.Text, "waits for "+cmp.Or(e.Str("for"), "something unknown")))
-		if text += "."; !slices.Contains(all, text) {
-			all = append(all, text)
+		list := &others
+		if h.isServer(e.Proc) {
+			list = &servers
+		}
+		if text += "."; !slices.Contains(*list, text) {
+			*list = append(*list, text)
 		}
 	}
-	return all
+	return append(servers, others...)
+}
+
+// unanswered names the operations that wait at a standstill, if other ones still get responses: "get of c1". Otherwise it returns "".
+func (h *history) unanswered() string {
+	first := h.firstUnanswered()
+	if first == nil {
+		return ""
+	}
+	if last := h.newest(func(e *record.Event) bool { return e.Kind == kind.Completed }); last == nil || last.Number < first.Number {
+		return ""
+	}
+	return sim.Printable(fmt.Sprintf("%s of %s", verbOf(first), first.Proc))
 }
 
 // stopped returns the time of the last answer before the standstill; without such an answer, the beginning of the standstill.
@@ -175,6 +192,9 @@ func drawLog(s *record.Event, from, to int64, wide int) string {
 		role = status
 	}
 	row := fmt.Sprintf("%-4s %-4s %-6s", s.Proc, term, role)
+	if last := s.Int("last"); last > 0 && last < from { // a blank row would look like an empty log
+		return row + fmt.Sprintf("%*s", int(to-from+1)*(wide+1), fmt.Sprintf("(%d entries behind)", to-last))
+	}
 	for n := range to - from + 1 {
 		index, bar, entry := from+n, " ", ""
 		if up && index == s.Int("commit")+1 {

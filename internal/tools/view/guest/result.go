@@ -67,6 +67,8 @@ type Why struct {
 	Wrong      string   `json:"wrong"`
 	// Stopped is when the answers stopped at a standstill, or 0.
 	Stopped int64 `json:"stopped"`
+	// Unanswered is that of explain.Explanation.
+	Unanswered string `json:"unanswered"`
 	// Cause is the position in Key of the most likely cause.
 	Cause int `json:"cause"`
 	// Sections has the whole text of the command explain.
@@ -113,7 +115,7 @@ func (g *Guest) conclude(id int, rec *record.Record, done *Done) {
 		e.Shrunk = e.Shrunk && !rec.CutShort
 		why := Why{
 			Needs: e.Needs, Broken: e.Broken, Steps: e.Past, Key: whyEvents(e.Key),
-			Contradicts: f.Contradicts, Shows: f.Shows, Stopped: int64(e.Stopped),
+			Contradicts: f.Contradicts, Shows: f.Shows, Stopped: int64(e.Stopped), Unanswered: e.Unanswered,
 			Cause: causeOf(rec, e), Sections: e.Sections(explain.TextOptions{CutShort: rec.CutShort, AsFound: !rec.Searched}),
 		}
 		for _, o := range e.Operations {

@@ -52,9 +52,14 @@ function verdictOf(run) {
   return [
     run === changed && (d.differs < 0 ? "The changes change nothing." : `The runs differ from ${seconds(d.differs)} on.`),
     b && before && !d.broken.some((one) => one.signature === before.signature) && `This run does not break ${before.signature}, but another rule.`,
-    run.why?.stopped && `The responses stopped at ${seconds(run.why.stopped)}.`,
+    run.why?.stopped && stopOf(run.why),
     b ? violationOf(run, b) : d.verdict === "pass" ? ["No rule is broken.", ...(d.notJudged ?? []).map(sentence)].join(" ") : "Undecided: " + d.undecided,
   ].filter(Boolean).join(" ");
+}
+
+// stopOf says when the responses stopped, and for which operations if others still got theirs.
+function stopOf({ stopped, unanswered }) {
+  return unanswered ? `After ${seconds(stopped)}, no ${unanswered} got a response.` : `The responses stopped at ${seconds(stopped)}.`;
 }
 
 // violationOf says who has broken a rule, and how. If the headline says the same, it adds the rule.
