@@ -2,7 +2,6 @@
 package sentences
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,16 +13,38 @@ import (
 )
 
 // Message names a type of message in words: "request for a vote".
-func Message(name string) string { return cmp.Or(messageNames[name], name) }
-
-var messageNames = map[string]string{
-	"app": "append", "app-resp": "response to an append", "heartbeat-resp": "response to a heartbeat",
-	"vote": "request for a vote", "vote-resp": "response to a request for a vote",
-	"pre-vote": "request for a pre-vote", "pre-vote-resp": "response to a request for a pre-vote",
-	"snap": "piece of a snapshot", "snap-resp": "response to a piece of a snapshot",
-	"timeout-now": "request to start an election", "read-index": "question for a read index",
-	"read-index-resp": "response to a question for a read index", "beacon": "announcement of the leader",
-	"forward": "forwarded request",
+func Message(name string) string {
+	switch name {
+	case "app":
+		return "append"
+	case "app-resp":
+		return "response to an append"
+	case "heartbeat-resp":
+		return "response to a heartbeat"
+	case "vote":
+		return "request for a vote"
+	case "vote-resp":
+		return "response to a request for a vote"
+	case "pre-vote":
+		return "request for a pre-vote"
+	case "pre-vote-resp":
+		return "response to a request for a pre-vote"
+	case "snap":
+		return "piece of a snapshot"
+	case "snap-resp":
+		return "response to a piece of a snapshot"
+	case "timeout-now":
+		return "request to start an election"
+	case "read-index":
+		return "question for a read index"
+	case "read-index-resp":
+		return "response to a question for a read index"
+	case "beacon":
+		return "announcement of the leader"
+	case "forward":
+		return "forwarded request"
+	}
+	return name
 }
 
 // IsPacket reports whether a type of message is one of TCP or UDP. Such a type says nothing about what a
