@@ -12,7 +12,7 @@ type Details uint8
 const (
 	Lines        Details = 1 << iota // the value "line" of each step
 	Messages                         // the values of a message that is sent, and its content when it arrives
-	States                           // the values of a core's state, and each state that keeps the text of the last one
+	States                           // the values of a core's state
 	PacketFaults                     // each fault that affects only one packet
 
 	AllDetails = Lines | Messages | States | PacketFaults

@@ -46,10 +46,8 @@ func (s *Story) RecordState(n *Server) {
 		shown.members = n.Host.Configuration()
 	}
 	if !s.record.Wants(record.States) {
-		if now.text != shown.text {
-			s.record.Add(n.Proc, kind.State, now.text)
-		}
 		shown.outline = now
+		s.record.Add(n.Proc, kind.State, now.text) // so that all events have the numbers of a whole record
 		return
 	}
 	if showsLog {

@@ -33,6 +33,7 @@ type Collector struct {
 	machines  func() []Machine
 	lastEvent uint64
 	texts     map[uint64]string // by the number of an event; see SetText
+	states    map[string]string // by process: the text of its last state
 
 	last                     record.Event // the number and the time of the newest event that keeps has seen
 	hasCommands, hasMessages bool
@@ -46,7 +47,7 @@ type snapshot struct {
 
 // NewCollector returns a collector for one run.
 func NewCollector(moments ...Moment) *Collector {
-	c := &Collector{texts: map[uint64]string{}}
+	c := &Collector{texts: map[uint64]string{}, states: map[string]string{}}
 	c.Events = &record.Writer{Filter: c.keeps, Observer: c, NoBuild: true, Stream: func(e *record.Event) { c.lastEvent = e.Number }}
 	byTime := func(a, b Moment) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Last(), b.Last())) }
 	for _, m := range slices.Compact(slices.SortedFunc(slices.Values(moments), byTime)) {
@@ -65,7 +66,12 @@ func (c *Collector) keeps(e *record.Event) bool {
 	if c.hasCommands || !c.hasMessages || isFinding {
 		return true
 	}
-	e.Values, c.Events.Without = nil, record.Lines|record.Messages
+	e.Values, c.Events.Without = nil, record.Lines|record.Messages|record.States
+	if e.Kind == kind.State { // most new states of a core differ only in their values
+		isNew := c.states[e.Proc] != e.Text
+		c.states[e.Proc] = e.Text
+		return isNew
+	}
 	return e.Text != "" || e.Kind == kind.Log || c.texts[e.Number] != ""
 }
 

@@ -1,6 +1,7 @@
 package machinecopy
 
 import (
+	"slices"
 	"testing"
 
 	"raftsim/checker"
@@ -16,5 +17,21 @@ func TestRunWithoutReportKeepsTextsAndEachViolationOnce(t *testing.T) {
 	r := w.Finish(record.Summary{Findings: []record.Finding{{Violation: broken}}})
 	if len(r.Events) != 2 || r.Events[0].Text != "votes" || r.Events[1].Kind != kind.Violation {
 		t.Errorf("%+v", r.Events)
+	}
+}
+
+func TestStateWithTheSameTextIsToldOnce(t *testing.T) {
+	w := NewCollector().Events
+	w.Add(1, kind.Sent, "")
+	for _, text := range []string{"follows", "follows", "leads", "follows"} {
+		w.Add(1, kind.State, text)
+	}
+	w.Add(2, kind.State, "follows")
+	var numbers []uint64
+	for _, e := range w.Finish(record.Summary{}).Events {
+		numbers = append(numbers, e.Number)
+	}
+	if want := []uint64{2, 4, 5, 6}; !slices.Equal(numbers, want) {
+		t.Errorf("the events %v stay, want %v", numbers, want)
 	}
 }
