@@ -120,7 +120,7 @@ func checkClockSteps(t *testing.T, m *machine) {
 }
 
 func onRealKernel(t *testing.T, program, part string) (string, Exit) {
-	command := exec.Command(program, part)
+	command := exec.Command("env", "--default-signal", program, part) // under nohup, the program would inherit that it ignores SIGHUP
 	command.Dir = t.TempDir()
 	out, err := command.CombinedOutput()
 	if len(out) == 0 {
