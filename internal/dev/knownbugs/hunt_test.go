@@ -80,7 +80,8 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	}
 	write("examples/log/bugs.toml", strings.Replace(bugs, "record =", "absent =", 1))
 
-	// Another store goes on after the runs of the results.
+	// Another store goes on after the runs of the results. Earlier results would stay if their run had taken longer.
+	must(0, os.Remove("examples/results.json"))
 	command(t, 0, "table --store store")
 	command(t, 0, "search --store other --continue --budget 1ns", "log-default-search: finished; 1 runs")
 	spent := must((&options{examples: "examples"}).readResults())["log-default-search"].CPU
