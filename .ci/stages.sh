@@ -27,6 +27,7 @@ passes= # the folder with a file for each stage that has passed, which holds its
 checked_commit=
 script=$0 # the command that repeats the stages whose names follow it
 at_once=1 # the number of stages that run side by side; above 1, a stage prints its output when it ends
+alone=()  # the stages that have no other beside them
 
 # remember_passes SCRIPT lets run_stages leave out the stages that have passed for this commit, with this Go.
 remember_passes() {
@@ -45,7 +46,7 @@ is_checked_commit() { [ "$(git rev-parse HEAD)" = "$checked_commit" ] && [ -z "$
 
 # run_stages [NAME...] runs the named stages, or all in $stages, also after one has failed. It ends with a table.
 run_stages() {
-	local name failed unchecked=() interrupted=''
+	local name width failed unchecked=() interrupted=''
 	for name in "$@"; do
 		if [[ " ${stages[*]} " != *" $name "* || $name == *" "* ]]; then
 			echo "$0: there is no stage \"$name\". The stages are: ${stages[*]}" >&2
@@ -59,13 +60,15 @@ run_stages() {
 	touch "$common"/{table,skipped}
 	trap 'interrupted=1; end_jobs' INT TERM
 	for name in "$@"; do
-		wait_for_fewer_jobs "$at_once"
+		width=$at_once
+		[[ $# -gt 1 && " ${alone[*]:-} " != *" $name "* ]] || width=1
+		wait_for_fewer_jobs "$width"
 		[ -z "$passes" ] || is_checked_commit || interrupted=1
 		if [ -n "$passes" ] && [ -e "$(pass_of "$name")" ]; then
 			echo "$name $(grep . "$(pass_of "$name")" || echo 0 0 0) passed earlier" >>"$common/table"
 		elif [ -n "$interrupted" ]; then
 			echo "$name 0 0 0 not run" >>"$common/table"
-		elif [ "$at_once" = 1 ]; then
+		elif [ "$width" = 1 ]; then
 			check_stage "$name"
 		else
 			start_stage "$name"

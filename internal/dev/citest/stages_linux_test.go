@@ -96,6 +96,18 @@ func TestStagesRunSideBySide(t *testing.T) {
 	}
 }
 
+// The second stage needs the end of the first, and the third needs the end of the second.
+func TestAStageCanRunAlone(t *testing.T) {
+	const script = `set -euo pipefail; source "$STAGES"; stages=(a b c); at_once=2; alone=(b)
+		stage_a() { sleep 0.2; touch a; }
+		stage_b() { [ -e a ]; sleep 0.2; touch b; }
+		stage_c() { [ -e b ]; }
+		run_stages`
+	if output, code := bash(t.TempDir(), script, "STAGES="+stagesFile(t)); code != 0 {
+		t.Errorf("exit code %d, want 0:\n%s", code, output)
+	}
+}
+
 // A test that has asked for the level must run again with RAFTSIM_FULL=1, and no other test.
 func TestOnlyTestsThatWereLeftOutRunAgain(t *testing.T) {
 	if os.Getenv("AS_SAMPLE") != "" {
