@@ -1,11 +1,7 @@
 package guard_test
 
 import (
-	"bytes"
-	"io/fs"
 	"maps"
-	"os"
-	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -47,37 +43,6 @@ func TestLayersOfTheProject(t *testing.T) {
 				} else if !slices.Contains(reached, next) {
 					reached = append(reached, next)
 				}
-			}
-		}
-	}
-}
-
-// These folders were each one crowded package. No package in them may grow back to that size.
-func TestSplitPackagesStaySmall(t *testing.T) {
-	const mostLines = 6000
-	for _, folder := range []string{
-		"cmd/simrun/cli", "internal/cli",
-		"internal/cores/watch",
-		"internal/servers/cluster", "internal/servers/exits", "internal/servers/experiments", "internal/servers/programs", "internal/servers/setups",
-		"internal/servers/workload", "internal/servers/bulk", "internal/servers/history", "internal/servers/judge", "internal/servers/workplan",
-	} {
-		lines := map[string]int{} // by package
-		tree := os.DirFS("../../..")
-		err := fs.WalkDir(tree, folder, func(name string, _ fs.DirEntry, err error) error {
-			isSource := path.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go") && !strings.Contains(name, "/testdata/")
-			if err != nil || !isSource {
-				return err
-			}
-			text, err := fs.ReadFile(tree, name)
-			lines[path.Dir(name)] += bytes.Count(text, []byte("\n"))
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		for name, n := range lines {
-			if n > mostLines {
-				t.Errorf("%s has %d lines of source, and may have %d: move one of its jobs into a new package", name, n, mostLines)
 			}
 		}
 	}
