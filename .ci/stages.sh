@@ -11,7 +11,7 @@ common=$(mktemp -d)                                 # a folder for all stages
 trap 'rm -rf "$common"' EXIT
 
 # The programs and the commands in the manual of this commit must still work.
-last_release=6f751d4e
+last_release=2ea5a254
 
 # The folders of the modules that have packages. Each has the path raftsim/FOLDER, except the example docs/counter.
 modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted scenarios/hosted/hashicorp scenarios/hosted/simclient internal/command/cifiles/nights docs/counter)

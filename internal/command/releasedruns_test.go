@@ -107,11 +107,17 @@ func TestAnotherFailureOfAnOldTestIsNeitherItsBugNorAFix(t *testing.T) {
 	}
 }
 
-// Commit 6f751d4e has written these files, with run.behaviour 9. Their server is that of enterReleased.
-// It has no sample of a bundle, because a bundle contains the simrun that reads it.
-func TestFilesWithBehaviour9KeepTheirFindings(t *testing.T) {
+// These releases have written the same kinds of files, with run.behaviour 9 and 10. Their server is that of enterReleased.
+// They have no sample of a bundle, because a bundle contains the simrun that reads it.
+func TestFilesOfTheLastReleasesKeepTheirFindings(t *testing.T) {
 	buildsServers(t)
-	enterFilesOf(t, "6f751d4e")
+	for release, night := range map[string]string{"6f751d4e": "2027-01-05", "2ea5a254": "2027-01-09"} {
+		t.Run(release, func(t *testing.T) { replayFilesOf(t, release, night) })
+	}
+}
+
+func replayFilesOf(t *testing.T, release, storedNight string) {
+	enterFilesOf(t, release)
 	const unsynced = "DUR/missing-sync: the write in main.put, called by main.serve"
 	simrun(t, cli.ExitViolation, "replay core.seed", "core.seed: reproduced", "this is the same run")
 	simrun(t, cli.ExitViolation, "replay random.seed --search 0", "random.seed: reproduced", "LIN/not-linearizable")
@@ -123,9 +129,9 @@ func TestFilesWithBehaviour9KeepTheirFindings(t *testing.T) {
 	simrun(t, cli.ExitPass, "explain test.record", "the count is wrong")
 
 	const night = "--cluster . --faults power campaign calm --seeds 1 --shrink 0 --format json --store store --night "
-	simrun(t, cli.ExitViolation, "report store", "Night 2027-01-05", "1 new finding", unsynced)
-	simrun(t, cli.ExitViolation, night+"2027-01-06", `"outcome": "reproduced"`)
-	simrun(t, cli.ExitViolation, "report store", "Night 2027-01-06", "1 seen before")
+	simrun(t, cli.ExitViolation, "report store", "Night "+storedNight, "1 new finding", unsynced)
+	simrun(t, cli.ExitViolation, night+"2027-01-10", `"outcome": "reproduced"`)
+	simrun(t, cli.ExitViolation, "report store", "Night 2027-01-10", "1 seen before")
 }
 
 // Each case is from a campaign that its release passed with that known list.

@@ -11,11 +11,17 @@ import (
 	"raftsim/raft/vfs"
 )
 
-// Commit 6f751d4e has written the disk of a single server. Client 1 has its session and its put in the snapshot,
+// Each release has written the disk of a single server. Client 1 has its session and its put in the snapshot,
 // and client 2 has both in the log after it.
 func TestAReleasedDiskKeepsItsWrites(t *testing.T) {
+	for _, release := range []string{"6f751d4e", "2ea5a254"} {
+		t.Run(release, func(t *testing.T) { readReleasedDisk(t, filepath.Join("testdata", release)) })
+	}
+}
+
+func readReleasedDisk(t *testing.T, folder string) {
 	c := new(cluster)
-	m := c.start(1, func(disk vfs.FS) error { return copyFolder(disk, "testdata/6f751d4e") })
+	m := c.start(1, func(disk vfs.FS) error { return copyFolder(disk, folder) })
 	defer m.server.Close()
 	var err error
 	c.client, err = client.New(client.Config{Client: 3, Servers: []uint64{1}, AttemptTimeout: time.Second})
