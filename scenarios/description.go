@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/fieldtags"
+	"raftsim/internal/run/seedflags"
 	"raftsim/sim"
 )
 
@@ -179,7 +179,7 @@ func (c *Catalogue) Describe(name string) (Description, error) {
 			o.Doc = cmp.Or(named.Doc, o.Doc)
 			if named.Default != "" && named.Default != o.Default {
 				o.Default, o.Doc = named.Default, o.Doc+"; a seed file without it has "+o.Default
-				if behaviour.IsOption(o.Key) && o.Key != "run.behaviour" {
+				if seedflags.IsImplied(o.Key) && o.Key != "run.behaviour" {
 					o.Doc += ", unless it has run.behaviour"
 				}
 			}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/seedflags"
 )
 
 // older is a protocol that has the three small interfaces instead of Describe.
@@ -42,7 +42,7 @@ func describing(t *testing.T, p Protocol) (*Catalogue, Description) {
 
 func TestRaftHasAllRulesAndOptions(t *testing.T) {
 	_, d := describing(t, nil)
-	ofRaft := slices.DeleteFunc(ListOptions(), func(o Option) bool { return behaviour.IsOption(o.Key) })
+	ofRaft := slices.DeleteFunc(ListOptions(), func(o Option) bool { return seedflags.IsImplied(o.Key) })
 	if !slices.Equal(d.Options, ofRaft) || !slices.Equal(d.Rules, checker.Rules()) {
 		t.Errorf("%d of %d options, %d of %d rules", len(d.Options), len(ListOptions()), len(d.Rules), len(checker.Rules()))
 	}

@@ -174,7 +174,7 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
-	head = withOptions(string(head), c.Options.Run.withVersions(keys))
+	head = withOptions(string(head), c.withVersions(keys))
 	failing := comment{name: testComment, value: sim.Printable(f.Expect.Test)}
 	if f.Expect.Verdict == Unstated { // such a file has no section expect
 		head = append(appendTests(failing.appendTo(nil, "\n"), f.Expect.Tests), head...)
@@ -283,6 +283,7 @@ func (cat *Catalogue) ParseSeedFile(name string, data []byte) (*SeedFile, error)
 	if err := cmp.Or(p.checkCore(scenario, f), p.parseOverrides(v, scenario, c)); err != nil {
 		return nil, err
 	}
+	p.translate(c)
 	if !expects {
 		f.Expect.Test = commentIn(p.text[sectionCase], testComment)
 		f.Expect.Tests = commentIn(p.text[sectionCase], testsComment)

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/run/behaviour"
 )
 
 // RunLimits has the lengths and limits of a run.
@@ -18,9 +17,11 @@ type RunLimits struct {
 	SearchSteps      uint64        `toml:"search_steps" doc:"most steps of the model in the search for a legal order of the operations on one key"`
 	Settle           bool          `toml:"settle" doc:"the last requested membership must be reached in the last phase"`
 	DecodeDisks      bool          `toml:"decode_disks" doc:"checkers decode the bytes on disk to decide what is durable"`
-	Runtime          int           `toml:"runtime" doc:"the version of raftsim's changes to Go's runtime, for real servers and Go tests: 1 or 2; 0 means 1"`
-	Revision         int           `toml:"revision" doc:"with 0, the release of a server lacks its own GODEBUG defaults, as in older cases"`
-	Behaviour        int           `toml:"behaviour" doc:"the version of the search, with which a case of real servers or Go tests keeps its random faults; in a seed file it implies runtime and revision"`
+	FixedClock       bool          `toml:"fixed_clock" doc:"the wall clocks of real servers begin at the same nanosecond in each run"`
+	OuterGodebug     bool          `toml:"outer_godebug" doc:"the release of a real server gets the GODEBUG defaults of the module that builds it, and not its own"`
+	Runtime          int           `toml:"runtime" doc:"the version of raftsim's changes to Go's runtime with which the case was found: 1 or 2; 0 means 1"`
+	Revision         int           `toml:"revision" doc:"a version in older seed files; with 0, they imply outer_godebug"`
+	Behaviour        int           `toml:"behaviour" doc:"the version of the search that has chosen a case of real servers or Go tests; in a seed file it implies runtime and revision"`
 }
 
 // stepsMax is the upper limit of max_steps and similar options. A negative number in a file is
@@ -40,10 +41,8 @@ func (o *Options) validateRun() error {
 	case r.SearchSteps > stepsMax:
 		return bad("run.search_steps", "must be 0 to 2^62")
 	}
-	for _, v := range r.versions() {
-		if err := behaviour.Check(int64(v.value), int64(v.last)); err != nil {
-			return bad(v.key, "%v", err)
-		}
+	if err := r.checkVersions(); err != nil {
+		return err
 	}
 	return limit{"run.liveness_timeouts", int64(r.LivenessTimeouts), "", 2, 10_000}.check()
 }

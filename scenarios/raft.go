@@ -22,9 +22,10 @@ func (raftProtocol) Describe() Description {
 	return Description{ListsOperations: true, Meters: true, Records: true}
 }
 
-// Take implements Protocol. Raft uses all options.
+// Take implements Protocol. Raft uses all options but those of real programs.
 func (raftProtocol) Take(o *Options) {
-	*o = Options{Run: RunLimits{Runtime: o.Run.Runtime, Revision: o.Run.Revision, Behaviour: o.Run.Behaviour}}
+	r := o.Run
+	*o = Options{Run: RunLimits{Runtime: r.Runtime, Revision: r.Revision, Behaviour: r.Behaviour, FixedClock: r.FixedClock, OuterGodebug: r.OuterGodebug}}
 }
 
 // NewVocabulary implements Protocol.

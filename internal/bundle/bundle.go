@@ -123,11 +123,8 @@ func (b *Bundle) ReadJSON(h Hash, value any) error {
 	return json.Unmarshal(text, value)
 }
 
-// No bundle has the builds that these errors name.
-var (
-	ErrRuntime1 = errors.New("a bundle cannot run a case of runtime 1: carry it over from source, with replay --carry-over")
-	ErrDebug    = errors.New("--debug needs the source: run it without --bundle")
-)
+// ErrDebug names a build that no bundle has.
+var ErrDebug = errors.New("--debug needs the source: run it without --bundle")
 
 // Lacks returns the error for a flag that needs another build.
 func Lacks(flag string) error {

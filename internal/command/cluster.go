@@ -47,7 +47,7 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 	}
 	if r.Runs && !c.compiled {
 		if r.RealServers {
-			c.system.PreferRuntimeOf(m.text)
+			c.system.PreferProgramsOf(m.text)
 		}
 		c.compiled, c.failure = true, s.compile(r, c)
 	}

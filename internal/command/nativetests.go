@@ -19,7 +19,6 @@ import (
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/gotest"
-	"raftsim/internal/past/carryover"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
@@ -225,7 +224,6 @@ func (s *source) newTests(r subject.Request, m remembered, name string, flags go
 		return nil, m.refuse("--package="+name, err)
 	}
 	system.Flags = flags
-	system.Runtime1 = carryover.BehaviourIn(m.text, system.Scenario()).Runtime1
 	if !r.Runs {
 		return system, nil
 	}

@@ -14,9 +14,7 @@ func (w *world) arguments(skip string) []string {
 	flags := w.flags
 	flags.Skip = skip
 	all := append(flags.Arguments(), overlay.FramedOutput, "-test.paniconexit0", parallelFlag(cmp.Or(flags.Parallel, usualParallel)))
-	if !w.programs.Runtime1 {
-		all = slices.DeleteFunc(all, hasDefault)
-	}
+	all = slices.DeleteFunc(all, hasDefault)
 	switch flags.Shuffle {
 	case "", noShuffle:
 	case drawnShuffle:

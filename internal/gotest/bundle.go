@@ -100,9 +100,6 @@ func (s *System) Untracked(w *bundle.Writer) []string {
 
 // unpack is Compile for a bundle.
 func (s *System) unpack(notes io.Writer) (err error) {
-	if s.Runtime1 {
-		return bundle.ErrRuntime1
-	}
 	b, p := s.Bundled.Bundle, new(packedBuild)
 	if err := b.ReadJSON(s.Bundled.Build, p); err != nil {
 		return err

@@ -10,16 +10,16 @@ import (
 // scope has the places of one process in one test. A child is known by the test that has started it, and by its number
 // among the children of that test. So its keys do not depend on the other tests.
 type scope struct {
-	test       string // "" before the first one; for a child, with its number
-	process    string // "" for the tests, or like " of child 2 (server)"
-	sites      map[siteKey]*site
+	test       string           // "" before the first one; for a child, with its number
+	process    string           // "" for the tests, or like " of child 2 (server)"
+	sites      map[uint64]*site // by Place.Path
 	followed   []followed
 	countdowns map[int64]countdown // by native.Passage.Counter; only for a trace
 }
 
 // begin gives a process new places, and returns the seed of its random numbers.
 func (s *scheduler) begin(child *native.Child, test, process string) uint64 {
-	s.scopes[child] = &scope{test: test, process: process, sites: map[siteKey]*site{}, countdowns: map[int64]countdown{}}
+	s.scopes[child] = &scope{test: test, process: process, sites: map[uint64]*site{}, countdowns: map[int64]countdown{}}
 	words := sim.KnobWords(s.world.seed+s.world.restarts.repetitions, test)
 	return words.Next()
 }

@@ -173,7 +173,5 @@ func (w *world) currentCase() *scenarios.Case {
 	c.Scenario, c.Base.Noisy = w.system.Scenario().Name, w.config.Noisy
 	c.Options.Workload.Application = w.system.Name()
 	c.Masks, c.Overrides = w.config.Masks, w.config.Overrides
-	c.Options.Run.Runtime, c.Options.Run.Revision = w.config.Runtime, w.config.Revision
-	c.Options.Run.Behaviour = w.config.Behaviour.Version
 	return c
 }

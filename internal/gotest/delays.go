@@ -57,6 +57,19 @@ func LongestDelayIn(lines []sim.Disturbance) (longest time.Duration) {
 	return longest
 }
 
+// lacks is a scenarios.Description.Lacks.
+func (s *System) lacks(d sim.Disturbance) string {
+	if d.Key.Purpose() != purposeDelay || s.binary == nil {
+		return ""
+	}
+	for _, p := range s.programs {
+		if p.Err == nil && p.Binary.Lacks(d.Value.Text) == "" {
+			return ""
+		}
+	}
+	return s.binary.Lacks(d.Value.Text)
+}
+
 // nameFormat is for the name of a test.
 type nameFormat struct{}
 
@@ -107,12 +120,6 @@ func planOf(seed uint64, longest time.Duration) plan {
 	return plans[words.Below(uint64(len(plans)))]
 }
 
-// siteKey finds a site. In runtime 1, each chain of callers is one, also if it has the path of another.
-type siteKey struct {
-	path  uint64
-	place *native.Place
-}
-
 // site is a place in one test.
 type site struct {
 	id, function uint64
@@ -156,7 +163,7 @@ func newScheduler(w *world) *scheduler {
 	s := &scheduler{world: w, given: map[uint64][]uint64{}, taken: map[uint64]bool{}, scopes: map[*native.Child]*scope{nil: {}}}
 	if longest := w.system.Flags.MaxDelay; w.config.Noisy && longest > 0 {
 		s.plan = planOf(w.config.Seed, longest)
-		s.plan.yields = s.plan.longest > 0 && w.config.Behaviour.Yields
+		s.plan.yields = s.plan.longest > 0
 	}
 	if w.system.Flags.exemptsTiming() && w.trace == nil {
 		s.injected = map[sim.Key]bool{}
@@ -177,16 +184,14 @@ func (s *scheduler) noise(p sim.Purpose) sim.Noise {
 	case purposeSchedule:
 		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return sim.Value{N: words.Between(1, math.MaxInt32)} }}
 	case purposeProcessors:
-		if !s.world.programs.Runtime1 {
-			return sim.Noise{Chance: always, Draw: func(*sim.Words) sim.Value { return sim.Value{N: int64(cmp.Or(s.world.system.Flags.CPU, usualCPU))} }}
-		}
+		return sim.Noise{Chance: always, Draw: func(*sim.Words) sim.Value { return sim.Value{N: int64(cmp.Or(s.world.system.Flags.CPU, usualCPU))} }}
 	}
 	return sim.Noise{}
 }
 
 func (s *scheduler) drawDelay(*sim.Words) sim.Value {
 	v := s.drawn
-	if !v.Calm() && !s.world.programs.Runtime1 {
+	if !v.Calm() {
 		v.Text = s.site.name
 	}
 	return v
@@ -195,23 +200,16 @@ func (s *scheduler) drawDelay(*sim.Words) sim.Value {
 // Passes implements native.Scheduler.
 func (s *scheduler) Passes(p native.Passage) native.Answer {
 	s.scope = s.scopes[p.Child]
-	if s.followsOrder() {
-		s.observer.Acts(p)
-	}
 	if s.countdowns[p.Counter].left > 0 {
 		return s.passesForTrace(p)
 	}
 	if s.test == "" || !isOwn(p.Place) {
 		return s.world.trace.hear(s.scope, passage{Passage: p}, native.Answer{Unheard: none})
 	}
-	key := siteKey{path: p.Place.Path}
-	if s.world.programs.Runtime1 {
-		key.place = p.Place
-	}
-	at := s.sites[key]
+	at := s.sites[p.Place.Path]
 	if at == nil {
 		at = s.newSite(p.Place)
-		s.sites[key] = at
+		s.sites[p.Place.Path] = at
 	}
 	s.drawn = sim.Value{}
 	if at.passage == at.drawn {
@@ -230,7 +228,7 @@ func (s *scheduler) Passes(p native.Passage) native.Answer {
 	if at.passage = at.drawn; len(at.given) > 0 {
 		at.passage = min(at.passage, at.given[0])
 	}
-	if s.yieldsAt(p.Place, passed+1) || s.followsOrder() && passed < mostHeard {
+	if s.yieldsAt(p.Place, passed+1) {
 		at.passage = passed + 1
 	}
 	if answer.Unheard = none; at.passage < mostPassages {
@@ -242,8 +240,6 @@ func (s *scheduler) Passes(p native.Passage) native.Answer {
 // isOwn reports whether the code under test or one of its modules has a part in a place.
 func isOwn(p *native.Place) bool { return p.Direct && p.Library != "testing" }
 
-func (s *scheduler) idOf(p *native.Place) uint64 { return hashOf(s.test, p.Path) }
-
 // functionOf returns the alias of the first function in the name of a place.
 func (s *scheduler) functionOf(name string) uint64 {
 	function, _, _ := strings.Cut(name, " (")
@@ -251,7 +247,7 @@ func (s *scheduler) functionOf(name string) uint64 {
 }
 
 func (s *scheduler) newSite(p *native.Place) *site {
-	at := &site{id: s.idOf(p), function: s.functionOf(p.Name), name: nameOf(p)}
+	at := &site{id: hashOf(s.test, p.Path), function: s.functionOf(p.Name), name: nameOf(p)}
 	for at.id == 0 || s.taken[at.id] { // one line can have several places
 		at.id++
 	}
@@ -300,6 +296,5 @@ func (s *scheduler) ask(at *site, d sim.Disturbance) native.Answer {
 	if s.injected != nil {
 		s.injected[d.Key] = true
 	}
-	s.rename(d)
 	return native.Answer{Delay: time.Duration(d.Value.For), Follow: s.tell(d)}
 }

@@ -11,8 +11,6 @@ import (
 )
 
 const (
-	// mostHeard bounds the passages of one place that a record of runtime 1 hears of, so that a hot loop costs little.
-	mostHeard = 1 << 15
 	// A failure gets so many of the last pairs that the test begins, that it ends, and that it has no part in.
 	pairsFromTest, pairsToTest, otherPairs = 3, 1, 2
 	lastPlaces                             = 2

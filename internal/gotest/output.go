@@ -26,7 +26,7 @@ type Line struct {
 	by         writer
 }
 
-// writer tells the goroutines apart that write output, in any way. A transcript, runtime 1 and Ginkgo's reports do not know it for a failing call.
+// writer tells the goroutines apart that write output, in any way. A transcript and Ginkgo's reports do not know it for a failing call.
 type writer int64
 
 const unknownWriter writer = 0
@@ -43,7 +43,7 @@ var withoutMarks = strings.NewReplacer(
 var (
 	beginning = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|CALLER|FAILS|FAILED|CUT|OUTLIVED|SPEC|RECOVERED|REPORTED|PLANNED) *(.*)`)
 	attribute = regexp.MustCompile(`^=== ATTR +(\S+) (\S*) (.*)`)
-	bare      = regexp.MustCompile(`^=== BARE (\S+) (.*):(\d+)(?: (\w+) (\d+))?$`) // runtime 1 has no method and no goroutine
+	bare      = regexp.MustCompile(`^=== BARE (\S+) (.*):(\d+) (\w+) (\d+)$`)
 	ofSuite   = regexp.MustCompile(`^=== (WHOLE|ALSO) (.*)`)
 	byNumber  = regexp.MustCompile(`^=== (WRITER|BREAKS) (\d+)$`)
 	result    = regexp.MustCompile(`^ *--- (PASS|FAIL|SKIP): (.*) \(([0-9.]+)s\)$`)

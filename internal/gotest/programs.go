@@ -177,7 +177,7 @@ func (c *moduleCode) mainsIn(folder, name string) (all []mainProgram) {
 func (s *System) sourceIn(folder string) build.Source {
 	f := &s.Flags
 	return build.Source{
-		Dir: folder, Race: f.Race, ClockTakesTime: f.ClockTakesTime, Runtime1: s.Runtime1, Tags: f.BuildTags(), Progress: s.Progress,
+		Dir: folder, Race: f.Race, ClockTakesTime: f.ClockTakesTime, Tags: f.BuildTags(), Progress: s.Progress,
 		Cgo: f.Cgo, LinkerFlags: strings.Fields(f.LinkerFlags),
 	}
 }

@@ -25,7 +25,6 @@ import (
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/report/status"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/counters"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/seedflags"
@@ -55,13 +54,10 @@ type System struct {
 	Module *Module
 	// Group is shared by the systems of one Go module. It may be nil.
 	Group *build.Group
-	// Runtime1 makes Compile build for runtime 1, and not for the newest one.
-	Runtime1 bool
 	// Bundled makes Compile read a bundle, and not the source. It may be nil.
 	Bundled *Bundled
 
-	other       func() (*System, error) // see runtimes.go; nil before Compile
-	hash        atomic.Value            // a string, after Compile; runs of other packages may ask for it before
+	hash        atomic.Value // a string, after Compile; runs of other packages may ask for it before
 	hasTestMain bool
 	testCode    func() testCode
 	origin      origin.Origin
@@ -99,7 +95,6 @@ func (s *System) finishCompile() {
 	s.hasTestMain = s.module.hasTestMain()
 	s.testCode = sync.OnceValue(s.findTestCode)
 	s.readOrigin()
-	s.planOther()
 	s.ended, s.hangs = new(sync.Map), new(sync.Map)
 	s.hash.Store(s.buildHash())
 }
@@ -124,7 +119,7 @@ func (s *System) Scenario() scenarios.Scenario {
 
 func makeCase(seed uint64) *scenarios.Case {
 	o := scenarios.Defaults()
-	o.Run.Behaviour, o.Run.Runtime, o.Run.Revision = behaviour.Newest, behaviour.LastRuntime, behaviour.LastRevision
+	o.Run.Behaviour, o.Run.Runtime, o.Run.Revision = seedflags.NewestBehaviour, seedflags.LastRuntime, seedflags.LastRevision
 	clock := sim.Disturbance{Key: keyOfClock(), Value: sim.Value{For: int64(usualClockSpan)}}
 	return &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: seed}, Overrides: []sim.Disturbance{clock}}
 }
@@ -152,8 +147,6 @@ func (*System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
 // CheckDisturbance implements scenarios.Protocol.
 func (*System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenarios.Options) error {
 	switch p := d.Key.Purpose(); {
-	case IsYield(d) && o.Run.Runtime < behaviour.LastRuntime:
-		return fmt.Errorf("a yield needs run.behaviour = %d", behaviour.Newest)
 	case !slices.ContainsFunc(specs(), func(own sim.Spec) bool { return own.Purpose == p }):
 		return fmt.Errorf("tests have no line %s: they have delay, only-test, without-tests, schedule, processors and clock-within", v.Spec(p).Name)
 	case p == purposeProcessors && (d.Value.N < 0 || d.Value.N > mostCPU):
@@ -184,7 +177,7 @@ func (s *System) Describe() scenarios.Description {
 		{Property: checker.Test, Name: ruleLeak, Doc: "With --leaks, each goroutine that the tests leave can go on; one cannot."},
 		{Property: checker.Test, Name: ruleRace, Doc: "With -race, no two goroutines use a variable without an order, unless both only read; two did."},
 	}}
-	d.Build, d.Prepare, d.CarryOver, d.Lacks = s.build(), s.prepare, carryOver, s.lacks
+	d.Build, d.Lacks = s.build(), s.lacks
 	d.Traits = scenarios.Traits{RunsTests: true, ExplainsHangs: true}
 	d.Traits.ReadsEnvironment = s.Flags.inherited() != nil
 	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf}

@@ -52,12 +52,6 @@ func (s *scheduler) tell(d sim.Disturbance) bool {
 	return true
 }
 
-// followsOrder is for runtime 1, which reports no operations. Without delays, its passages stand for them.
-func (s *scheduler) followsOrder() bool {
-	hasDelays := s.plan != (plan{}) || len(s.given) > 0
-	return s.observer != nil && s.world.programs.Runtime1 && !hasDelays
-}
-
 // wordsOf is a record.Writer.Words for the delay of the current passage.
 func (s *scheduler) wordsOf(d sim.Disturbance) string {
 	p, length := s.passage, sentences.Roughly(time.Duration(d.Value.For))
@@ -105,7 +99,7 @@ func (s *scheduler) Follows(p native.Passage, delay int, own bool) {
 	if own && f.goroutine == 0 {
 		f.goroutine, f.isOver = p.Goroutine, true
 	}
-	if p.Place.Operation == native.Wakes || s.world.programs.Runtime1 {
+	if p.Place.Operation == native.Wakes {
 		s.observer.tellVisit(f, s.observer.visitOf(p), own)
 	}
 }

@@ -6,15 +6,15 @@ package store
 import (
 	"slices"
 
-	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/seedflags"
 )
 
 // olderRuntimes counts runtime 1, and each earlier overlay of runtime 2.
-const olderRuntimes = 1 + behaviour.Overlay
+const olderRuntimes = 1 + seedflags.Overlay
 
 // runtime numbers these from 0 on.
 func (b Build) runtime() int {
-	if b.Runtime < behaviour.LastRuntime {
+	if b.Runtime < seedflags.LastRuntime {
 		return 0
 	}
 	return 1 + b.Overlay

@@ -24,7 +24,7 @@ import (
 	"strings"
 	"sync"
 
-	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/seedflags"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -32,7 +32,7 @@ import (
 // unusual returns the options of a whole run that a part of it may do without.
 func unusual(whole *scenarios.Case) []scenarios.Difference {
 	return slices.DeleteFunc(whole.Options.Differences(), func(d scenarios.Difference) bool {
-		return named(d.Key) || behaviour.IsOption(d.Key)
+		return named(d.Key) || seedflags.IsImplied(d.Key)
 	})
 }
 

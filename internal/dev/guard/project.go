@@ -95,11 +95,10 @@ var layers = []struct {
 	{folder: "internal/cli", users: []string{"cmd/simrun/cli"}},
 	{folder: "internal/command", users: []string{"cmd/...", "internal/cli/..."}},
 	{folder: "internal/past/versions", users: []string{"scenarios", "internal/servers/nemesis"}},
-	{folder: "internal/past/runtime1", users: []string{"internal/engine/build", "internal/engine/native"}},
 	{folder: "internal/gotest", users: []string{"internal/command"}},
 	{folder: "internal/servers", users: []string{"internal/command", "internal/dev/...", "scenarios/servers"}},
 	{folder: "internal/engine", users: []string{
-		"internal/servers/...", "internal/gotest", "internal/command", "internal/dev/...", "internal/past/runtime1",
+		"internal/servers/...", "internal/gotest", "internal/command", "internal/dev/...",
 		"internal/bundle", "internal/run/origin", // their rows permit only package program, which is plain data
 	}},
 }
@@ -122,8 +121,8 @@ var table = []room{
 	{name: "raft", floor: 1, deterministic: true, imports: []string{"raft/quorum"}},
 	{name: "raft/front", floor: 1, deterministic: true, imports: []string{"raft/client"}},
 	{name: "internal/check/leases", floor: 2, deterministic: true, imports: []string{"sim", "internal/run/localclock"}},
-	{name: "internal/run/behaviour internal/run/localclock network faults", floor: 1, deterministic: true, imports: []string{"sim"}},
-	{name: "internal/past/versions", floor: 1, deterministic: true, imports: []string{"sim", "internal/run/behaviour"}},
+	{name: "internal/run/localclock network faults", floor: 1, deterministic: true, imports: []string{"sim"}},
+	{name: "internal/past/versions", floor: 1, deterministic: true, imports: []string{"sim", "internal/run/seedflags"}},
 	{name: "internal/run/disk", floor: 1, deterministic: true, imports: []string{"sim", "raft/vfs"}},
 	{name: "scenarios/record", floor: 1, deterministic: true, imports: []string{"sim", "checker", "internal/run/kind"}},
 	{name: "internal/run/machinecopy", floor: 4, imports: []string{"sim", "scenarios/record", "internal/run/kind"}},
@@ -153,7 +152,7 @@ var table = []room{
 	{name: "internal/run/counters", floor: 4, deterministic: true, imports: []string{"network", "faults", "internal/run/disk", "raft/client", "scenarios/workload"}},
 	{name: "internal/run/contract", floor: 4, deterministic: true, imports: []string{
 		"sim", "network", "faults", "checker", "raft/client", "scenarios/record", "scenarios/workload", "internal/check/evidence", "internal/crash/fingerprint",
-		"internal/run/behaviour", "internal/run/counters", "internal/run/disk", "internal/run/stage",
+		"internal/run/counters", "internal/run/disk", "internal/run/stage",
 	}},
 	{name: "internal/cores/story", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/run/contract", "internal/run/counters"}},
 	// Watchers see hosts through an interface. The world reports events to package watch, which passes them on. The watchers below it share only the facts.
@@ -182,7 +181,7 @@ var table = []room{
 	{name: "internal/command/subject", floor: 6, imports: []string{"sim", "internal/bundle", "internal/check/evidence", "internal/report/status", "internal/report/summary", "internal/run/further", "internal/run/redact", "scenarios", "internal/tools/campaign", "scenarios/record"}},
 	{name: "internal/run/recordfile internal/tools/measure internal/tools/shrink internal/tools/likelihood internal/tools/mutants/results", floor: 6, below: 6},
 	{name: "internal/command/cifiles", floor: 6, imports: []string{"internal/command/subject", "internal/tools/campaign"}},
-	{name: "internal/store", floor: 6, imports: []string{"internal/run/behaviour", "internal/check/evidence", "internal/check/fisher", "internal/check/names", "internal/crash/fingerprint", "internal/past/oldnames"}},
+	{name: "internal/store", floor: 6, imports: []string{"internal/run/seedflags", "internal/check/evidence", "internal/check/fisher", "internal/check/names", "internal/crash/fingerprint", "internal/past/oldnames"}},
 	{name: "internal/past/oldnames", floor: 6, imports: []string{"checker", "internal/check/names"}}, // only the readers of files import it
 	{name: "internal/store/plaindata", floor: 6},
 	{name: "internal/store/night", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/explain", "internal/tools/shrink", "internal/past/oldnames"}},
@@ -191,7 +190,6 @@ var table = []room{
 	{name: "internal/run/further", floor: 5, imports: []string{"sim"}},
 	{name: "internal/run/realfile internal/run/redact internal/run/tether", floor: 5},
 	{name: "internal/run/origin", floor: 5, imports: []string{"internal/engine/program", "sim", "scenarios"}},
-	{name: "internal/past/carryover", floor: 5, below: 2, imports: []string{"scenarios"}},
 	{name: "internal/report/summary", floor: 5, imports: []string{"sim", "checker", "internal/check/evidence", "internal/check/names", "internal/report/wrap", "internal/run/stage"}},
 	{name: "internal/tools/bisect", floor: 6, below: 6, imports: []string{"internal/tools/shrink"}},
 	{name: "scenarios/casegen internal/tools/mutants", floor: 6, below: 6, imports: []string{"internal/tools/campaign"}},
@@ -226,16 +224,15 @@ var table = []room{
 	{name: "internal/engine/cache", floor: 5, imports: []string{"internal/run/realfile"}},
 	{name: "internal/engine/toolchain", floor: 5, imports: []string{"internal/engine/cache"}},
 	{name: "internal/engine/symbols internal/engine/overlay", floor: 5, imports: []string{"internal/engine/abi"}},
-	{name: "internal/past/runtime1", floor: 5, imports: []string{"internal/engine/abi", "internal/engine/overlay", "internal/engine/symbols"}},
 	{name: "internal/engine/cpuid", floor: 5, imports: []string{"internal/engine/overlay"}},
 	{name: "internal/engine/image", floor: 5, imports: []string{"internal/engine/linux", "internal/engine/linux/system"}},
 	{name: "internal/engine/build", floor: 5, imports: []string{
-		"internal/engine/cache", "internal/engine/overlay", "internal/engine/program", "internal/engine/toolchain", "internal/past/runtime1",
+		"internal/engine/cache", "internal/engine/overlay", "internal/engine/program", "internal/engine/toolchain",
 		"internal/engine/cpuid", "internal/engine/image", "internal/engine/linux", "internal/run/realfile", "internal/run/redact", "internal/run/tether",
 	}},
 	{name: "internal/engine/native", floor: 5, below: 4, imports: []string{
 		"internal/engine/cpuid", "internal/engine/coverage", "internal/engine/linux/...", "internal/engine/abi", "internal/engine/overlay",
-		"internal/engine/program", "internal/engine/symbols", "internal/engine/image", "internal/run/machinecopy", "internal/past/runtime1",
+		"internal/engine/program", "internal/engine/symbols", "internal/engine/image", "internal/run/machinecopy",
 	}},
 
 	// These are the two systems on the engine.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
@@ -180,7 +180,7 @@ func TestSizeOfAMinority(t *testing.T) {
 func runNewest(t *testing.T, s *subject, servers int, window, lines string) *trial {
 	const text = "-- case.toml --\nversion = 1\nscenario = 'calm'\nseed = 1\nbase = 'noise 1'\nworkload.clients = 3\nworkload.keys = 2\n" +
 		"workload.application = 'native'\ncluster.nodes = %d\nworkload.operation_timeout = '1s'\nworkload.attempt_timeout = '1s'\nrun.liveness_timeouts = 9\nrun.behaviour = %d\nrun.window = '%s'\n-- overrides --\n%s\n"
-	file := must(s.catalogue.ParseSeedFile("a.seed", fmt.Appendf(nil, text, servers, behaviour.Newest, window, lines)))
+	file := must(s.catalogue.ParseSeedFile("a.seed", fmt.Appendf(nil, text, servers, seedflags.NewestBehaviour, window, lines)))
 	return must(s.run(file.Case, scenarios.RunOptions{Record: true, NoRemarks: true}))
 }
 

@@ -109,7 +109,7 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 	system := cluster.NewSystem(set)
 	if err == nil && compile {
 		if seedFile != nil {
-			system.PreferRuntimeOf(textIn(filepath.Join(t.system.dir, *seedFile)))
+			system.PreferProgramsOf(textIn(filepath.Join(t.system.dir, *seedFile)))
 		}
 		err = system.Compile(context.Background())
 	}

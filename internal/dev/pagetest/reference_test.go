@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/programs"
 )
 
@@ -64,8 +64,8 @@ func TestFilesToCopyHaveTheNewestBehaviour(t *testing.T) {
 			}
 			text, err := fs.ReadFile(root, name)
 			for _, m := range key.FindAllStringSubmatch(string(text), -1) {
-				if found++; m[1] != strconv.Itoa(behaviour.Newest) {
-					t.Errorf("%s has the behaviour %s, and the newest is %d", name, m[1], behaviour.Newest)
+				if found++; m[1] != strconv.Itoa(seedflags.NewestBehaviour) {
+					t.Errorf("%s has the behaviour %s, and the newest is %d", name, m[1], seedflags.NewestBehaviour)
 				}
 			}
 			return err

@@ -25,7 +25,6 @@ import (
 	"raftsim/internal/engine/overlay"
 	"raftsim/internal/engine/program"
 	"raftsim/internal/engine/toolchain"
-	"raftsim/internal/past/runtime1"
 	"raftsim/internal/run/realfile"
 	"raftsim/internal/run/redact"
 	"raftsim/internal/run/tether"
@@ -50,11 +49,10 @@ type Source struct {
 	LinkerFlags    []string // for the C linker; see CheckLinkerFlags
 	Test           bool     // build the tests of the package
 	Child          bool     // build a program that tests start
-	Race           bool     // build with Go's race detector, which runtime 1 lacks
-	ClockTakesTime bool     // each look at the clock takes a microsecond, as it always does in runtime 1
-	Runtime1       bool     // build with the overlay of older cases
-	OuterGodebug   bool     // a release gets the GODEBUG defaults of older cases, and not its own; see godebug.go
-	RaftHooks      bool     // the known Raft libraries report their snapshots, except in tests and in runtime 1
+	Race           bool     // build with Go's race detector
+	ClockTakesTime bool     // each look at the clock takes a microsecond
+	OuterGodebug   bool     // a release gets the GODEBUG defaults of the outer module, and not its own; see godebug.go
+	RaftHooks      bool     // the known Raft libraries report their snapshots, except in tests
 	Env            []string // for the go command
 	// Binary names a finished program in place of Package. image.Source explains these fields.
 	Binary, Image, LibraryPath string
@@ -70,7 +68,7 @@ type Source struct {
 // Program compiles a program for the simulator. If nothing has changed, it returns the last one (see stamp.go).
 // Several processes may build at the same time.
 func Program(ctx context.Context, s Source) (*program.Executable, error) {
-	if err := cmp.Or(s.checkC(runtime.GOARCH), s.checkArchitecture(runtime.GOARCH)); err != nil {
+	if err := s.checkC(runtime.GOARCH); err != nil {
 		return nil, err
 	}
 	if s.Binary != "" {
@@ -86,9 +84,6 @@ func Program(ctx context.Context, s Source) (*program.Executable, error) {
 	s.Package = cmp.Or(s.Package, ".")
 	if strings.HasPrefix(s.Package, "-") {
 		return nil, fmt.Errorf("%s is not a package; name a folder such as ./server, or an import path", s.Package)
-	}
-	if s.Race && s.Runtime1 {
-		return nil, errors.New("a case of runtime 1 cannot run with the race detector: carry it over first, with replay --carry-over")
 	}
 	if s.Race {
 		s.Tags = append(slices.Clip(s.Tags), "race")
@@ -112,7 +107,6 @@ func (b *builder) build() (*program.Executable, error) {
 		return nil, err
 	}
 	switch s := b.source; {
-	case s.Runtime1:
 	case s.Test:
 		return b.buildTests()
 	case s.RaftHooks:
@@ -252,17 +246,11 @@ func (b *builder) selectTools() error {
 
 // overlay writes the changed library and further files, and returns the file for `go build -overlay`.
 func (b *builder) overlay(files map[string]string) (string, error) {
-	var err error
-	var changed map[string]string
 	options := overlay.Options{Test: b.source.Test || b.source.Child, Race: b.source.Race, Cgo: b.source.Cgo, ClockTakesTime: b.source.ClockTakesTime}
 	options.Unoptimized = b.packages.unoptimized
 	options.Lookalikes = b.packages.lookalikes
-	if b.source.Runtime1 {
-		changed, err = runtime1.Files(b.root, options.Test)
-	} else {
-		b.flags = append(b.flags, b.compilerFlags(options)...)
-		changed, err = shared(b, options, func() (map[string]string, error) { return overlay.Files(b.root, options) })
-	}
+	b.flags = append(b.flags, b.compilerFlags(options)...)
+	changed, err := shared(b, options, func() (map[string]string, error) { return overlay.Files(b.root, options) })
 	if err != nil {
 		return "", &UnsupportedError{GoVersion, fmt.Sprintf("a changed %s (%v)", b.goVersion, err)}
 	}
@@ -374,7 +362,7 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	}
 	cache.Hold(kept)
 	binary := &program.Executable{
-		Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1, TwoGodebugs: twoGodebugs, C: tools,
+		Path: filepath.Join(kept, "guest"), Hash: hash, TwoGodebugs: twoGodebugs, C: tools,
 		Packages: b.packages.isLocal,
 		Zones:    filepath.Join(b.root, "lib", "time", "zoneinfo.zip"),
 	}
@@ -396,7 +384,7 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 func (b *builder) outputFolder(godebugFlag string) (string, error) {
 	s := b.source
 	return folder("build", b.listed.fingerprint(), b.goVersion, godebugFlag, b.copied != nil, s.Tags, s.Test, s.Child,
-		s.Debug, s.Unoptimized, s.Cover, s.CoverPackages, s.Runtime1, s.ClockTakesTime)
+		s.Debug, s.Unoptimized, s.Cover, s.CoverPackages, s.ClockTakesTime)
 }
 
 // compileWithoutC runs the go command with these arguments, which make the file output.

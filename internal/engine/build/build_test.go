@@ -204,13 +204,6 @@ func TestIgnoredFlagsAreNamed(t *testing.T) {
 	}
 }
 
-func TestARM64RefusesWhatItLacks(t *testing.T) {
-	err := Source{Runtime1: true}.checkArchitecture("arm64")
-	if err == nil || !strings.Contains(err.Error(), "--carry-over") {
-		t.Errorf("got %v, want the advice to carry the case over", err)
-	}
-}
-
 func check(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {

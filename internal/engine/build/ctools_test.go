@@ -23,7 +23,6 @@ func TestCgoRefusals(t *testing.T) {
 	wantLine(t, Source{Cgo: true}.checkC("arm64"), "needs linux/amd64")
 	wantLine(t, Source{Cgo: true, Race: true}.checkC("amd64"), "cgo cannot run with --race")
 	wantLine(t, Source{Binary: "db", Cover: true}.checkC("amd64"), "a binary cannot run with --cover")
-	wantLine(t, Source{Cgo: true, Runtime1: true}.checkC("amd64"), "runtime 1")
 	wantLine(t, CheckLinkerFlags([]string{"-lz' -X 'a"}), "without spaces or quotes")
 	check(t, Source{Race: true}.checkC("arm64"))
 }

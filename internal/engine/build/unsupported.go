@@ -57,15 +57,6 @@ func (s Source) checkC(goarch string) error {
 		return fmt.Errorf("%s cannot run with --race, because the race detector does not see C threads: leave the flag out", what)
 	case s.Cover:
 		return fmt.Errorf("%s cannot run with --cover, because only Go code has counters: leave the flag out", what)
-	case s.Runtime1:
-		return fmt.Errorf("%s cannot run a case of runtime 1, which has no C threads: find a new case with a campaign", what)
 	}
 	return cpuid.Supported()
-}
-
-func (s Source) checkArchitecture(goarch string) error {
-	if s.Runtime1 && goarch != "amd64" {
-		return errors.New("a case of runtime 1 runs only on linux/amd64: carry it over there, with replay --carry-over")
-	}
-	return nil
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // Observer hears what the goroutines of tests do with locks, channels and atomic variables. That does not change the run.
-// It hears of the first 32,768 passages of each place in a test. Runtime 1 tells it nothing.
+// It hears of the first 32,768 passages of each place in a test.
 type Observer interface {
 	// Acts is called when a goroutine goes on from a place, after any delay.
 	Acts(Passage)

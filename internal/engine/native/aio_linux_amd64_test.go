@@ -34,7 +34,6 @@ func checkFaultsOfAIO(t *testing.T, b *Binary) {
 		m := newMachine(t)
 		var writes []bool
 		var isPaused bool
-		m.config.WritePlaces, m.config.WritePlacesInC = true, true
 		m.config.AtPlace = func(*Place) (time.Duration, int64) { return 0, never }
 		m.config.AtFile = func(at *Place, _ string) time.Duration {
 			if isPaused || !strings.Contains(at.Name, "submitAll") {

@@ -58,7 +58,7 @@ func atWrite(serve handler) handler {
 
 // serveOnStack is serveAt for a write, or for another call of the disk whose place the guest does not report. o may be nil.
 func (p *Process) serveOnStack(c *call, o *open, writes bool, serve handler) int64 {
-	isWatched := p.config.WritePlaces && p.guest.header.Depths[abi.SimAtDisk] != 0
+	isWatched := p.config.AtFile != nil && p.guest.header.Depths[abi.SimAtDisk] != 0
 	canPause := c.Caller != 0 && c.Predicted == 0
 	if !isWatched || !canPause || o == nil || o.file == nil {
 		return serve(p, c)
@@ -74,11 +74,7 @@ func (p *Process) framesOnStack(c *call, writes bool) frames {
 	const inSyscall = 2 // the innermost callers are the same for all writes
 	at := frames{disk: true, writes: writes, operation: abi.SimSystemCall}
 	if p.thread != nil {
-		callers := p.callersInC()
-		if p.config.WritePlacesInC { // a stack that begins in the C library is no place
-			callers = placesOf(p.binary).outsideLibrary(callers)
-		}
-		copy(at.callers[:], callers)
+		copy(at.callers[:], placesOf(p.binary).outsideLibrary(p.callersInC())) // a stack that begins in the C library is no place
 		return at
 	}
 	stack := p.stackOf(c)

@@ -3,12 +3,12 @@
 package native
 
 import (
+	"debug/elf"
+	"debug/gosym"
 	"fmt"
 	"os"
 	"strings"
 	"testing"
-
-	"raftsim/internal/past/runtime1"
 )
 
 func TestEmptyLoopHasItsLine(t *testing.T) {
@@ -17,7 +17,12 @@ func TestEmptyLoopHasItsLine(t *testing.T) {
 	check(t, err)
 	before, _, _ := strings.Cut(string(source), "\tfor {\n\t}")
 	loop := 1 + strings.Count(before, "\n")
-	lines, err := runtime1.ReadLines(b.Path)
+	program, err := elf.Open(b.Path)
+	check(t, err)
+	defer program.Close()
+	table, err := program.Section(".gopclntab").Data()
+	check(t, err)
+	lines, err := gosym.NewTable(nil, gosym.NewLineTable(table, program.Section(".text").Addr))
 	check(t, err)
 	file, _, _ := lines.PCToLine(lines.LookupFunc("main.spin").Entry)
 	jump, _, err := lines.LineToPC(file, 1)

@@ -49,7 +49,7 @@ func (p *Process) Ender() int64 { return p.threadKey(p.last.ender.goroutine) }
 // GoroutineID takes a result of Caller in a Go program. It returns the number that stacks show, which no later goroutine gets, or 0.
 func (p *Process) GoroutineID(caller int64) uint64 {
 	const offsetOfID = 152 // in the runtime's type g
-	if caller == 0 || !p.alive() || !p.isGoProgram() || p.binary.Runtime1 {
+	if caller == 0 || !p.alive() || !p.isGoProgram() {
 		return 0
 	}
 	return p.peekWord(uint64(caller) + offsetOfID)
@@ -71,7 +71,7 @@ type lastRefusal struct {
 }
 
 func (p *Process) beginRefusal(name string) {
-	if !p.binary.Runtime1 && p.config.Refused != nil && p.call.Predicted == 0 {
+	if p.config.Refused != nil && p.call.Predicted == 0 {
 		p.last.refusal = lastRefusal{name: name, by: p.runner(), at: p.now}
 	}
 }

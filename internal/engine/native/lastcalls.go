@@ -43,7 +43,7 @@ func (p *Process) ExitStack() *Stack { return p.last.exit }
 
 // exitGroup is exit_group(2).
 func (p *Process) exitGroup(c *call) int64 {
-	if p.config.OpensToWrite != nil && !p.hasC() && !p.binary.Runtime1 {
+	if p.config.OpensToWrite != nil && !p.hasC() {
 		if s := (&Stack{addresses: p.returnAddresses(p.peek), binary: p.binary}); slices.Contains(s.Functions(), "os.Exit") {
 			p.last.exit = s
 		}

@@ -52,7 +52,7 @@ func (p *Process) parksRead(c *call, o *open) bool {
 	if !isPauser || p.paused.device != nil || device.Pause() == 0 {
 		return false
 	}
-	if c.Caller == 0 || p.waitsForTime() || p.binary.Runtime1 {
+	if c.Caller == 0 || p.waitsForTime() {
 		return false
 	}
 	p.paused = pausedRead{device: device, open: o, call: c.SimCall, until: p.endOfSleep(device.Pause())}

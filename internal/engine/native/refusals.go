@@ -32,11 +32,8 @@ func (p *Process) isProbeOfGo(c *call) bool {
 	return c.Caller == 0 || c.Number == sysPrctl && c.Args[0] == nameMemory
 }
 
-// isCalledBy reports whether a function is on the stack of the current call of Go code. Runtime 1 cannot tell, and gets true.
+// isCalledBy reports whether a function is on the stack of the current call of Go code.
 func (p *Process) isCalledBy(function string) bool {
-	if p.binary.Runtime1 {
-		return true
-	}
 	s := &Stack{addresses: p.returnAddresses(p.peek), binary: p.binary}
 	return slices.Contains(s.Functions(), function)
 }

@@ -174,7 +174,7 @@ func (p *Process) inTest(c *call) int64 {
 // counterOf returns the address at which the guest counts the passages of a place. Several chains of callers can be
 // one place, and the first one of them has the counter.
 func (p *Process) counterOf(place *Place, own int64) int64 {
-	if p.binary.Runtime1 || !place.Direct {
+	if !place.Direct {
 		return own
 	}
 	if p.counters == nil {

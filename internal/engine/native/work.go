@@ -9,5 +9,5 @@ func (p *Process) Ahead() time.Duration {
 	return time.Duration(max(0, p.Acting().now-uptime-now))
 }
 
-// WasIdle reports whether the last turn took no virtual time. In runtime 1, each turn takes some.
-func (p *Process) WasIdle() bool { return p.Acting().now == p.Acting().began && !p.binary.Runtime1 }
+// WasIdle reports whether the last turn took no virtual time.
+func (p *Process) WasIdle() bool { return p.Acting().now == p.Acting().began }

@@ -63,26 +63,3 @@ func (l *library) declare(file string, packages []string, functions ...string) {
 		l.files[pkg+"/"+file] = text
 	}
 }
-
-// Editor lets runtime 1 change the library in the same way.
-type Editor struct{ l library }
-
-// NewEditor begins with the library in goroot.
-func NewEditor(goroot string) *Editor {
-	return &Editor{library{source: filepath.Join(goroot, "src"), files: map[string]string{}}}
-}
-
-// Read returns a file with its changes so far.
-func (e *Editor) Read(name string) string { return e.l.read(name) }
-
-// Write adds or replaces a file.
-func (e *Editor) Write(name, text string) { e.l.files[name] = text }
-
-// Insert puts a line after that of the anchor.
-func (e *Editor) Insert(file, anchor, text string) { e.l.insert(change{file, anchor, text}) }
-
-// Replace puts a text in the place of the anchor.
-func (e *Editor) Replace(file, anchor, text string) { e.l.replace(change{file, anchor, text}) }
-
-// Files returns the changed and the new files, or the first error.
-func (e *Editor) Files() (map[string]string, error) { return e.l.files, e.l.err }

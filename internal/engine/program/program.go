@@ -4,12 +4,11 @@ package program
 // Executable is a program for the simulator. It is plain data: a run needs only this value and the files that it names.
 // The bytes of the program do not depend on the folder or the user that builds it.
 type Executable struct {
-	Path     string // after a build, it is in the user's cache, which keeps it for some days
-	Hash     string // SHA-256 of the file, in hex
-	Zones    string // the path of the zoneinfo.zip of its Go toolchain
-	Runtime1 bool   // it has the overlay of older cases
-	C        CTools `json:",omitzero"` // zero for a program without C
-	// TwoGodebugs says that the GODEBUG defaults of its source depend on behaviour.Behaviour.OuterGodebug.
+	Path  string // after a build, it is in the user's cache, which keeps it for some days
+	Hash  string // SHA-256 of the file, in hex
+	Zones string // the path of the zoneinfo.zip of its Go toolchain
+	C     CTools `json:",omitzero"` // zero for a program without C
+	// TwoGodebugs says that the GODEBUG defaults of its source depend on build.Source.OuterGodebug.
 	TwoGodebugs bool
 	// Packages has each Go package outside the standard library. It says whether its source is in a local folder, and not in a release.
 	Packages map[string]bool `json:",omitempty"`

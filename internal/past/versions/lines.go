@@ -1,12 +1,10 @@
 package versions
 
-// Files from before the option run.behaviour have these lines. Three of them select its behaviour. The others turned on what every run
-// has today, so they only need to parse.
+// Files from before the option run.behaviour have these lines. No run asks for them, so they only need to parse.
 
 import (
 	"fmt"
 
-	"raftsim/internal/run/behaviour"
 	"raftsim/sim"
 )
 
@@ -41,17 +39,4 @@ func Specs() []sim.Spec {
 			},
 		},
 	}
-}
-
-// Selecting returns the purposes of the lines that select the behaviour. A recorded case must keep them.
-func Selecting() []sim.Purpose {
-	return []sim.Purpose{purposeTriggers, purposeDrawnClock, purposeSearch}
-}
-
-// CheckLine returns an error if a line names a version of the search that this program lacks.
-func CheckLine(d sim.Disturbance) error {
-	if d.Key.Purpose() != purposeSearch {
-		return nil
-	}
-	return behaviour.Check(d.Value.N, behaviour.LastSearch)
 }

@@ -1,61 +1,47 @@
-// Package versions reads the versions in stored cases of real servers and Go tests: the option run.behaviour, and the three numbers
-// and some lines that older files have in its place. It also has the profiles that their seeds chose. No other code compares these numbers.
+// Package versions translates older seed files of real servers into today's options and lines. A run never sees a version.
 package versions
 
 import (
 	"slices"
 
-	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/seedflags"
 	"raftsim/sim"
 )
 
-// Keys has all that a case says about its behaviour.
+// Keys has what a seed file says about the raftsim that has chosen its case.
 type Keys struct {
-	Version, Runtime, Revision int               // the options of the table run
-	Lines                      []sim.Disturbance // the overrides of a case of real servers
-	IsCalm                     bool              // the scenario is calm, which keeps the first search
+	Version, Runtime, Revision int               // the options run.behaviour, run.runtime and run.revision
+	Lines                      []sim.Disturbance // the overrides
 }
 
-// Implied returns the keys of a case that names only its version.
+// Implied returns the keys of a file that names only its version.
 func Implied(version int) Keys {
 	if version == 0 {
 		return Keys{}
 	}
-	return Keys{Version: version, Runtime: behaviour.LastRuntime, Revision: behaviour.LastRevision}
+	return Keys{Version: version, Runtime: seedflags.LastRuntime, Revision: seedflags.LastRevision}
 }
 
-// Of returns the behaviour of a case.
-func Of(k Keys) behaviour.Behaviour {
-	search := k.valueOf(purposeSearch)
-	if search == 0 && k.Version >= 1 && !k.IsCalm {
-		search = behaviour.LastSearch
+// keepsRun is false for a file of runtime 1, whose run no option can bring back.
+func (k Keys) keepsRun() bool { return k.Runtime == seedflags.LastRuntime }
+
+// FixedClock returns run.fixed_clock for a file without that key.
+func (k Keys) FixedClock() bool {
+	return k.keepsRun() && k.Version == 0 && k.valueOf(purposeDrawnClock) == 0
+}
+
+// OuterGodebug returns run.outer_godebug for a file without that key.
+func (k Keys) OuterGodebug() bool { return k.keepsRun() && k.Revision == 0 }
+
+// Translated returns the lines with which the case keeps its run. In the first search, the line "sweep" did not tell kinds of files
+// apart. So the faults of such a case name the places of a run without that line.
+func (k Keys) Translated() []sim.Disturbance {
+	const firstWithFiles = 2
+	hasFirstSearch := k.Version == 0 && k.Revision == 0 && k.valueOf(purposeSearch) < firstWithFiles
+	if !k.keepsRun() || !hasFirstSearch {
+		return k.Lines
 	}
-	return behaviour.Behaviour{
-		Version:        k.Version,
-		Runtime1:       k.Runtime < 2,
-		OuterGodebug:   k.Revision == 0,
-		FixedClock:     k.Version == 0 && k.valueOf(purposeDrawnClock) == 0,
-		Formed:         k.valueOf(behaviour.PurposeFormed) != 0, // no version implies it, because a small case may have no acknowledged write
-		Elections:      search >= 2,
-		FamiliesInTurn: search >= 2,
-		EarlyUpgrades:  search >= 2,
-		SureFaults:     search >= 2,
-		BroadSweep:     search >= 2,
-		StallsFollower: search == 2,
-		Triggers:       k.Version >= 1 || k.valueOf(purposeTriggers) != 0,
-		WritePoints:    k.Version >= 2,
-		Snapshots:      k.Version >= 2,
-		WritePointsInC: k.Version >= 3,
-		Yields:         k.Version >= 3 && k.Runtime >= 2,
-		AimsInBursts:   k.Version >= 5,
-		AimsAtDiscards: k.Version >= 6,
-		SplitsWrites:   k.Version >= 7,
-		Setups:         k.Version >= 8,
-		Outages:        k.Version >= 10,
-		Races:          k.Version >= 10,
-		RareHistories:  k.Version >= 10,
-		HarshProcesses: k.Version >= 10,
-	}
+	return slices.DeleteFunc(slices.Clone(k.Lines), func(d sim.Disturbance) bool { return d.Key.Purpose() == seedflags.PurposeSweep })
 }
 
 func (k Keys) valueOf(p sim.Purpose) int64 {
@@ -64,10 +50,4 @@ func (k Keys) valueOf(p sim.Purpose) int64 {
 		return 0
 	}
 	return k.Lines[at].Value.N
-}
-
-// Lacks reports whether a fault of real servers is newer than the seeds of a case, which then must not choose it.
-func Lacks(b behaviour.Behaviour, p sim.Purpose) bool {
-	const lastWithoutLines, lastPurpose = 9, 192
-	return b.Version <= lastWithoutLines && p > lastPurpose
 }

@@ -7,7 +7,6 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/disk"
 	"raftsim/internal/run/stage"
 	"raftsim/network"
@@ -40,9 +39,8 @@ type Config struct {
 	EarlyEnd bool          // the liveness phase ends as soon as its demands are met
 	// A minority that stays down for half of the liveness phase, unless it may be needed.
 	Absent faults.Side
-	// The options run.runtime and run.revision, and what all versions in the case mean for real servers and Go tests.
-	Runtime, Revision int
-	Behaviour         behaviour.Behaviour
+	// The options run.fixed_clock and run.outer_godebug of real servers.
+	FixedClock, OuterGodebug bool
 
 	Noisy     bool
 	Seed      uint64

@@ -1,6 +1,7 @@
 // Package seedflags writes and reads the lines of a seed file that remember flags of the command, such as the version
 // of a server. They are comments in case.toml, because older programs refuse a new key, and because a command needs
-// them before it has the catalogue that can parse the file.
+// them before it has the catalogue that can parse the file. It also has the versions of a file, and the few
+// lines that its parser must know.
 package seedflags
 
 import "strings"

@@ -10,3 +10,6 @@ const (
 	PurposeWindowWaits  = 103
 	PurposeWindowWaited = 104
 )
+
+// PurposeSweep is that of the line "sweep", which package internal/past/versions must know.
+const PurposeSweep = 108

@@ -56,7 +56,6 @@ type Config struct {
 	IsTooCostly func(made uint64) bool
 	// ReadsCostTooMuch reports the same for so many final reads. Its first call is at their beginning.
 	ReadsCostTooMuch func(made uint64) bool
-	LimitsRun        bool // see behaviour.Behaviour.RareHistories
 }
 
 // Stage says how far a burst is.
@@ -392,7 +391,7 @@ func (ch *Writers) takeOutcome(c *Writer, m *messages.Message) {
 	if c.op.outcome == history.Answered {
 		ch.countWrite(time.Duration(c.op.ended - c.op.began))
 	}
-	if ch.Bursts() && (c.op.outcome == history.Answered || ch.config.LimitsRun) {
+	if ch.Bursts() {
 		ch.nearEnd()
 	}
 }

@@ -104,10 +104,8 @@ func (ch *Writers) planFinalReads() {
 			others = append(others, bulkRead{key: key, server: servers[key%len(servers)]})
 		}
 	}
-	if ch.config.LimitsRun {
-		spreadOverKeys(r.queue)
-		spreadOverKeys(others)
-	}
+	spreadOverKeys(r.queue)
+	spreadOverKeys(others)
 	r.queue = append(r.queue, others...)
 }
 

@@ -31,7 +31,6 @@ type Config struct {
 	// Kilobytes returns how much the servers have written so far.
 	Kilobytes func() uint64
 	IsLifted  bool // the case has the key bulk_writes
-	LimitsRun bool // or else it limits only the writes of each line
 }
 
 // Budget has the costs from which the limits count. Each is 0 until that point.
@@ -40,7 +39,7 @@ type Budget struct {
 	worked time.Duration // by all programs
 	writes int64         // of the longest line, or clusterfile.UsualBulkWrites
 
-	atFirstBurst, atLastLine, atFinalReads time.Duration
+	atFirstBurst, atFinalReads time.Duration
 }
 
 // New returns a budget that sets no limit before Open.
@@ -55,9 +54,9 @@ func (b *Budget) cost() time.Duration {
 
 // Open takes a line "bulk".
 func (b *Budget) Open(line sim.Value) {
-	b.writes, b.atLastLine = max(b.writes, line.N, clusterfile.UsualBulkWrites), b.cost()
+	b.writes = max(b.writes, line.N, clusterfile.UsualBulkWrites)
 	if line.For == 0 {
-		b.atFirstBurst = cmp.Or(b.atFirstBurst, b.atLastLine)
+		b.atFirstBurst = cmp.Or(b.atFirstBurst, b.cost())
 	}
 }
 
@@ -68,14 +67,7 @@ func (b *Budget) allowance(operations uint64) time.Duration {
 
 // WritesCostTooMuch is the first limit.
 func (b *Budget) WritesCostTooMuch(made uint64) bool {
-	switch {
-	case b.config.IsLifted:
-		return false
-	case b.config.LimitsRun:
-		return b.cost()-b.atFirstBurst > b.allowance(made)
-	default:
-		return b.cost()-b.atLastLine > b.allowance(uint64(b.writes))
-	}
+	return !b.config.IsLifted && b.cost()-b.atFirstBurst > b.allowance(made)
 }
 
 // ReadsCostTooMuch is the second limit.
@@ -85,7 +77,7 @@ func (b *Budget) ReadsCostTooMuch(made uint64) bool {
 }
 
 func (b *Budget) limitsRun() bool {
-	return b.config.LimitsRun && b.atFirstBurst > 0 && !b.config.IsLifted
+	return b.atFirstBurst > 0 && !b.config.IsLifted
 }
 
 // Excess is the last limit. It says why the run must end now, or returns "".

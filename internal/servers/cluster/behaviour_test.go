@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
 )
@@ -23,13 +23,15 @@ func uncompiled(t *testing.T) *System {
 
 func TestNewSeedFileHasOneLineForItsBehaviour(t *testing.T) {
 	cat := catalogueOf(t, uncompiled(t))
-	versions := regexp.MustCompile(`(?m)^(behaviour|runtime|revision|search|triggers|drawn-clock) = .*`)
-	newest := fmt.Sprint("behaviour = ", behaviour.Newest)
+	versions := regexp.MustCompile(`(?m)^(behaviour|runtime|revision|fixed_clock|outer_godebug|search|triggers|drawn-clock) = .*`)
+	newest := fmt.Sprint("behaviour = ", seedflags.NewestBehaviour)
 	for assignment, want := range map[string]string{
-		"workload.keys=2": newest,
-		"run.revision=0":  "revision = 0, " + newest,
-		"run.runtime=1":   "runtime = 1, " + newest,
-		"run.behaviour=0": "runtime = 2, revision = 2",
+		"workload.keys=2":        newest,
+		"run.revision=0":         "outer_godebug = false, revision = 0, " + newest,
+		"run.fixed_clock=true":   "fixed_clock = true, " + newest,
+		"run.outer_godebug=true": "outer_godebug = true, " + newest,
+		"run.runtime=1":          "runtime = 1, " + newest,
+		"run.behaviour=0":        "fixed_clock = false, runtime = 2, revision = 2",
 	} {
 		drawn, err := cat.Case("mixed", 1)
 		if err != nil || drawn.Options.Set(assignment) != nil {
@@ -47,22 +49,27 @@ func TestNewSeedFileHasOneLineForItsBehaviour(t *testing.T) {
 	}
 }
 
-func TestProgramsFollowTheParsedSeedFile(t *testing.T) {
+func TestOlderVersionsImplyOptions(t *testing.T) {
 	const file = "-- case.toml --\nversion = 1\nscenario = 'calm'\nseed = 1\nbase = 'calm'\nworkload.application = 'native'\n%s\n-- overrides --\n"
-	s := uncompiled(t)
-	for keys, want := range map[string]bool{
-		"# runtime = 2":                        true,
-		"run = { runtime = 2, revision = 2 }":  false,
-		"[Run]\r\n'Runtime' = 0x2":             false,
-		"run.behaviour = 1":                    false,
-		"run = { runtime = 1, behaviour = 3 }": true,
+	cat := catalogueOf(t, uncompiled(t))
+	type options struct{ fixedClock, outerGodebug bool }
+	for keys, want := range map[string]options{
+		"# runtime = 2":                              {},
+		"[Run]\r\n'Runtime' = 0x2":                   {fixedClock: true, outerGodebug: true},
+		"run = { runtime = 2, revision = 2 }":        {fixedClock: true},
+		"run = { runtime = 2, fixed_clock = false }": {outerGodebug: true},
+		"run.behaviour = 1":                          {},
 	} {
-		s.PreferRuntimeOf(fmt.Sprintf(file, keys))
-		if s.HasRuntime1() != want {
-			t.Errorf("%q gives runtime 1: %t, want %t", keys, s.HasRuntime1(), want)
+		read, err := cat.ParseSeedFile("a.seed", fmt.Appendf(nil, file, keys))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := read.Case.Options.Run
+		if got := (options{fixedClock: r.FixedClock, outerGodebug: r.OuterGodebug}); got != want {
+			t.Errorf("%q gives %+v, want %+v", keys, got, want)
 		}
 	}
-	_, err := catalogueOf(t, s).ParseSeedFile("a.seed", fmt.Appendf(nil, file, fmt.Sprint("run.behaviour = ", behaviour.Newest+1)))
+	_, err := cat.ParseSeedFile("a.seed", fmt.Appendf(nil, file, fmt.Sprint("run.behaviour = ", seedflags.NewestBehaviour+1)))
 	if err == nil || !strings.Contains(err.Error(), "a.seed:7: run.behaviour") || !strings.Contains(err.Error(), "newer simrun") {
 		t.Errorf("a newer version gives %v", err)
 	}

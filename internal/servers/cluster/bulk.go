@@ -27,12 +27,12 @@ type bulkMachines struct {
 func (w *world) bulkConfig() bulk.Config {
 	keys := nemesis.WithKeysOf(w.file, w.config.Overrides)
 	w.bulk.budget = bulkcost.New(bulkcost.Config{
-		Kernel: &w.stage.Kernel, Kilobytes: w.kilobytes, IsLifted: keys.AsksForBulkWrites(), LimitsRun: w.switches.RareHistories,
+		Kernel: &w.stage.Kernel, Kilobytes: w.kilobytes, IsLifted: keys.AsksForBulkWrites(),
 	})
 	return bulk.Config{
 		IsWanted: keys.AsksForBulkWrites(), IsOff: keys.BulkWrites() == 0, Bytes: int(keys.Snapshots.BulkBytes),
 		Reached:     func(stage bulk.Stage) { w.queue(w.nemesis.BulkReached(stage)) },
-		IsTooCostly: w.bulk.budget.WritesCostTooMuch, ReadsCostTooMuch: w.bulk.budget.ReadsCostTooMuch, LimitsRun: w.switches.RareHistories,
+		IsTooCostly: w.bulk.budget.WritesCostTooMuch, ReadsCostTooMuch: w.bulk.budget.ReadsCostTooMuch,
 	}
 }
 
@@ -40,9 +40,7 @@ func (w *world) bulkConfig() bulk.Config {
 func (w *world) kilobytes() (sum uint64) {
 	for _, n := range w.servers() {
 		sum += n.Disk.Stats().BytesWritten >> 10
-		if w.switches.RareHistories {
-			sum += n.sockets.BytesSent >> 10
-		}
+		sum += n.sockets.BytesSent >> 10
 	}
 	return sum
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 )
@@ -17,7 +17,7 @@ import (
 // playLimited is playFor with today's behaviour, whose runs have the limits.
 func playLimited(t *testing.T, s *System, lines ...string) trial {
 	t.Helper()
-	text := strings.Replace(seedFile(s, 4*time.Second, lines...), "runtime = 2", fmt.Sprint("behaviour = ", behaviour.Newest), 1)
+	text := strings.Replace(seedFile(s, 4*time.Second, lines...), "runtime = 2", fmt.Sprint("behaviour = ", seedflags.NewestBehaviour), 1)
 	cat := catalogueOf(t, s)
 	file, err := cat.ParseSeedFile("test.seed", []byte(text))
 	if err != nil {

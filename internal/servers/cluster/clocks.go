@@ -19,7 +19,7 @@ func (w *world) setClocks(schedule int64) {
 	}
 	w.clocksAreSet = true
 	defer w.noteClocks()
-	if w.switches.FixedClock {
+	if w.config.FixedClock {
 		return
 	}
 	words := sim.KnobWords(uint64(schedule), "clock")

@@ -70,7 +70,7 @@ func (w *world) evidence() evidence.Counts {
 	w.workload.AddEvidence(&c)
 	w.addJumpEvidence(&c)
 	w.setups.AddEvidence(&c)
-	if c.WithFaults > 0 && w.switches.Setups {
+	if c.WithFaults > 0 {
 		w.setups.AddNeeds(&c)
 	}
 	w.addSnapshotCrashes(&c)

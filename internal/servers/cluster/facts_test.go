@@ -11,7 +11,7 @@ import (
 
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/past/oldnames"
-	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/campaign"
@@ -143,7 +143,7 @@ func TestCaseWithoutAWriteHasAVerdict(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		file.Case.ListedOperations, file.Case.Options.Run.Behaviour = true, behaviour.Newest
+		file.Case.ListedOperations, file.Case.Options.Run.Behaviour = true, seedflags.NewestBehaviour
 		res, err := scenarios.NewRunner(cat).Run(file.Case, scenarios.RunOptions{})
 		if err != nil {
 			t.Fatal(err)

@@ -58,23 +58,20 @@ func replicas(t *testing.T, arguments string, replace ...string) *System {
 	return s
 }
 
-// A new kind of log line asks for an inspection at once only in runtime 1. In runtime 2 it must not move the run.
-func TestInspectionAtARareLine(t *testing.T) {
+// An inspection moves the run, which a new kind of log line must not do.
+func TestRareLineAsksForNoInspection(t *testing.T) {
 	s := replicas(t, "-odd=n2 -mistake=line")
-	for runtime, atOnce := range map[int]bool{1: true, 2: false} {
-		cat := catalogueOf(t, s)
-		file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, 1500*time.Millisecond, inspected)))
-		if err != nil {
-			t.Fatal(err)
-		}
-		file.Case.Options.Run.Runtime = runtime
-		var r trial
-		if r.record, r.Result, err = scenarios.NewRunner(cat).Record(file.Case, nil, nil); err != nil {
-			t.Fatal(err)
-		}
-		if seen := time.Duration(r.first(t, "n2", kind.Differed, `had "right"`).Int("seen")); (seen < 850*time.Millisecond) != atOnce {
-			t.Errorf("runtime %d: the damage at 730ms shows at %v", runtime, seen)
-		}
+	cat := catalogueOf(t, s)
+	file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, 1500*time.Millisecond, inspected)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var r trial
+	if r.record, r.Result, err = scenarios.NewRunner(cat).Record(file.Case, nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	if seen := time.Duration(r.first(t, "n2", kind.Differed, `had "right"`).Int("seen")); seen < 850*time.Millisecond {
+		t.Errorf("the damage at 730ms shows at %v", seen)
 	}
 }
 

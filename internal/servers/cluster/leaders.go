@@ -7,7 +7,7 @@ import (
 
 func (w *world) newLeaders() *leaders.Tracker {
 	return leaders.New(view{w}, leaders.Config{
-		Run: &w.stage, Journal: w.journal, File: w.file, Servers: w.config.Servers, ReadsOnlyLogs: !w.switches.Outages, IsSelfCheck: w.switches.Control,
+		Run: &w.stage, Journal: w.journal, File: w.file, Servers: w.config.Servers, IsSelfCheck: w.switches.Control,
 	})
 }
 

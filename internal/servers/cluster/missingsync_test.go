@@ -14,8 +14,8 @@ import (
 	"raftsim/internal/check/names"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/past/oldnames"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/campaign"
@@ -73,7 +73,7 @@ ready = { port = 8000 }
 		t.Fatal(err)
 	}
 	cat := catalogueOf(t, s)
-	text := strings.NewReplacer("runtime = 2", fmt.Sprint("behaviour = ", behaviour.Newest), "[cluster]", "operations = 'listed'\n[cluster]").Replace(seedFile(s, time.Second, lines...))
+	text := strings.NewReplacer("runtime = 2", fmt.Sprint("behaviour = ", seedflags.NewestBehaviour), "[cluster]", "operations = 'listed'\n[cluster]").Replace(seedFile(s, time.Second, lines...))
 	file, err := cat.ParseSeedFile("test.seed", []byte(text))
 	if err != nil {
 		t.Fatal(err)

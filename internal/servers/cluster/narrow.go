@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/programs"
@@ -24,7 +24,10 @@ func (s *System) Draws() string {
 }
 
 // SearchVersion returns the version of the search with which the seeds draw. Each version of the behaviour counts as a further one.
-func (*System) SearchVersion() int { return behaviour.LastSearch + behaviour.Newest }
+func (*System) SearchVersion() int {
+	const beforeBehaviour = 3 // the versions of the line "search"
+	return beforeBehaviour + seedflags.NewestBehaviour
+}
 
 // FlagsLike returns the flags that permit only the kinds of faults and operations that a case lists. The faults may be aimed.
 func (s *System) FlagsLike(c *scenarios.Case) []string {

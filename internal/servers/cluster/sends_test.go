@@ -47,17 +47,14 @@ func TestFreezeDelaysThePast(t *testing.T) {
 func TestFocusOfAProfile(t *testing.T) {
 	s := systemOf(t, "locks")
 	cat := catalogueOf(t, s)
-	for focus, words := range map[string]string{"places": "is about to go on in", "log": "logs a line like", "leader": "has sent data", "requests": "a client asks"} {
+	for focus, words := range map[string]string{"log": "logs a line like", "leader": "has sent data", "requests": "a client asks"} {
 		found := 0
 		for seed, runs := uint64(1), 0; runs < 80 && found == 0; seed++ {
 			c, err := cat.Case("mixed", seed)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if focus == "places" { // only stored cases have it
-				c.Options.Run.Behaviour = 7
-			}
-			d := nemesis.Of(s.File, seed, nemesis.WayIn(c.Behaviour(), c.Overrides))
+			d := nemesis.Of(s.File, seed, nemesis.WayIn(c.Overrides))
 			if d.Name != focus {
 				continue
 			}

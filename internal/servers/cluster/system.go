@@ -39,6 +39,18 @@ type System struct {
 // NewSystem returns the system that runs some programs. It needs them compiled only for its runs.
 func NewSystem(p *programs.Set) *System { return &System{Set: p} }
 
+// PreferProgramsOf makes Compile build the programs for the text of a seed file, and not those for new cases.
+// The command reports the mistakes of the file later.
+func (s *System) PreferProgramsOf(text string) {
+	cat, err := scenarios.NewCatalogue(s.Scenarios()...)
+	if err != nil {
+		return
+	}
+	if file, err := cat.ParseSeedFile("", []byte(text)); err == nil {
+		s.Prefer(file.Case.Options.Run.OuterGodebug)
+	}
+}
+
 // Permits reports whether the file and its flags let seeds draw a fault.
 func (s *System) Permits(p sim.Purpose) bool {
 	switch p {
@@ -82,7 +94,7 @@ func (*System) Take(o *scenarios.Options) {
 	w, n, d, f, r := &o.Workload, &o.Network, &o.Disk, &o.Faults, &o.Run
 	zero(&o.Cluster.Nodes, &w.Clients, &w.Keys, &n.Hold, &n.Queue, &d.SectorSize, &r.LivenessTimeouts, &r.Revision, &r.Behaviour)
 	zero(&w.Application, &n.RoundTrips)
-	zero(&n.FIFO, &d.LyingSync, &r.EarlyEnd)
+	zero(&n.FIFO, &d.LyingSync, &r.EarlyEnd, &r.FixedClock, &r.OuterGodebug)
 	zero(&n.Bandwidth, &d.FullBytes, &f.ClockDrift, &f.RateMax)
 	zero(&n.LateShape)
 	zero(&f.Damageable)
@@ -129,7 +141,7 @@ const findingsOfARule = 32
 func (s *System) Describe() scenarios.Description {
 	d := scenarios.Description{
 		Records: true, Chaotic: true, Simpler: nemesis.SimplerFaults, EndsEarly: true, ListsOperations: true,
-		Build: s.Build(), Prepare: s.Prepare, CarryOver: carryOver, Lacks: s.Lacks, Futile: s.futile, Drawn: s.drawn, Flags: s.Remembered(),
+		Build: s.Build(), Prepare: s.Prepare, Lacks: s.Lacks, Futile: s.futile, Drawn: s.drawn, Flags: s.Remembered(),
 		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(s.File), Epochs: epochs,
 		Traits: scenarios.Traits{NeedsMostFaults: true},
 	}
@@ -226,7 +238,7 @@ func (s *System) Profile(seed uint64) string {
 
 // drawn implements scenarios.Description.Drawn.
 func (s *System) drawn(c *scenarios.Case) (lines []string) {
-	d := nemesis.Of(nemesis.WithKeysOf(s.File, c.Overrides), c.Seed, nemesis.WayIn(c.Behaviour(), c.Overrides))
+	d := nemesis.Of(nemesis.WithKeysOf(s.File, c.Overrides), c.Seed, nemesis.WayIn(c.Overrides))
 	if c.Options.Faults.Timeout > 0 {
 		lines = d.Lines()
 	}

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"raftsim/internal/dev/testlevel"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/programs"
@@ -59,7 +59,7 @@ func streamCase(t *testing.T, bug string, lines ...string) (*scenarios.Catalogue
 	t.Helper()
 	s := streamServers(t, bug)
 	cat := catalogueOf(t, s)
-	newest := strings.NewReplacer("runtime = 2", fmt.Sprint("behaviour = ", behaviour.Newest), "[cluster]", "operations = 'listed'\n[cluster]")
+	newest := strings.NewReplacer("runtime = 2", fmt.Sprint("behaviour = ", seedflags.NewestBehaviour), "[cluster]", "operations = 'listed'\n[cluster]")
 	file, err := cat.ParseSeedFile("test.seed", []byte(newest.Replace(seedFile(s, 2*time.Second, lines...))))
 	if err != nil {
 		t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"raftsim/internal/past/oldnames"
-	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/seedflags"
 	"raftsim/scenarios"
 )
 
@@ -94,7 +94,7 @@ func TestAThreadMayAbortAtItsOwnDiskError(t *testing.T) {
 func playNewest(t *testing.T, s *System, lines ...string) trial {
 	t.Helper()
 	cat := catalogueOf(t, s)
-	text := strings.Replace(seedFile(s, 1500*ms, lines...), "[run]\n", fmt.Sprintf("[run]\nbehaviour = %d\n", behaviour.Newest), 1)
+	text := strings.Replace(seedFile(s, 1500*ms, lines...), "[run]\n", fmt.Sprintf("[run]\nbehaviour = %d\n", seedflags.NewestBehaviour), 1)
 	file, err := cat.ParseSeedFile("test.seed", []byte(text))
 	if err != nil {
 		t.Fatal(err)

@@ -1,7 +1,6 @@
 package cluster
 
-// Cues also trigger operations (see package workload), and operations are cues of faults. Only a case with the line
-// "triggers" draws either, so that earlier seed files keep their runs.
+// Cues also trigger operations (see package workload), and operations are cues of faults.
 
 import (
 	"math/bits"
@@ -15,9 +14,6 @@ func (n *node) noteKindOfLine(l *life, hash uint64) {
 	w := n.world
 	l.kindsOfLines[hash]++
 	count := l.kindsOfLines[hash]
-	if count == 1 && w.programs.HasRuntime1() { // an inspection moves the run, which a new log line must not do
-		w.workload.Replicas.InspectSoon()
-	}
 	if l.ready && w.workload.Serves() && bits.OnesCount(count) == 1 {
 		w.workload.Cue(n.Proc, false)
 	}

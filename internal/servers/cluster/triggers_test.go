@@ -26,40 +26,33 @@ func TestCueEndsAPause(t *testing.T) {
 	}
 }
 
-// Seed files from before the line must keep their runs.
-func TestOnlyTheLineDrawsTriggers(t *testing.T) {
+func TestSeedsChooseTriggers(t *testing.T) {
 	s := systemOf(t, "")
 	cat := catalogueOf(t, s)
 	vocabulary, err := cat.Vocabulary("mixed")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, keep := range []bool{true, false} {
-		var lines strings.Builder
-		for seed := range uint64(15) {
-			c, _ := cat.Case("mixed", seed)
-			c.Options.Run.Behaviour = 0
-			if keep {
-				c.Overrides = append(c.Overrides, sim.Disturbance{Key: sim.MakeKey(purposeNamed("triggers"), sim.Subject{}), Value: sim.Value{N: 1}})
-			}
-			res, err := scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{Record: true})
-			if err != nil {
-				t.Fatal(err)
-			}
-			for _, d := range res.Recorded {
-				lines.WriteString(vocabulary.Line(d))
-			}
+	var lines strings.Builder
+	for seed := range uint64(15) {
+		c, _ := cat.Case("mixed", seed)
+		res, err := scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{Record: true})
+		if err != nil {
+			t.Fatal(err)
 		}
-		for _, word := range []string{" cued", " request "} {
-			if strings.Contains(lines.String(), word) != keep {
-				t.Errorf("with the line: %v; the runs have %q: %v", keep, word, !keep)
-			}
+		for _, d := range res.Recorded {
+			lines.WriteString(vocabulary.Line(d))
+		}
+	}
+	for _, word := range []string{" cued", " request "} {
+		if !strings.Contains(lines.String(), word) {
+			t.Errorf("no run has %q", word)
 		}
 	}
 }
 
 func TestRunEndsWithItsLastAnswer(t *testing.T) {
-	r := play(t, systemOf(t, "", `recovery = "3s"`, `recovery = "300s"`), "triggers = yes")
+	r := play(t, systemOf(t, "", `recovery = "3s"`, `recovery = "300s"`))
 	r.ends(t, "", "")
 	answers := r.events("c1", kind.Completed, "")
 	if last := answers[len(answers)-1].At; sim.Time(r.Virtual) != last {
@@ -70,6 +63,6 @@ func TestRunEndsWithItsLastAnswer(t *testing.T) {
 func TestRunWaitsForAServerThatHasJustStarted(t *testing.T) {
 	for _, recovery := range []string{`recovery = "30s"`, `recovery = "300s"`} {
 		s := systemOf(t, "later:panic=a_gap", `recovery = "3s"`, recovery, `timeout = "200ms"`, `timeout = "1s"`)
-		playFor(t, s, 100*ms, "triggers = yes").ends(t, "CRASH/program-ended", "a gap")
+		playFor(t, s, 100*ms).ends(t, "CRASH/program-ended", "a gap")
 	}
 }

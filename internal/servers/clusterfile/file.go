@@ -42,7 +42,6 @@ type File struct {
 	LaterPOSIX                bool          // some runs change to the model posix once a server serves
 	Progress                  time.Duration // 0 without the key
 	MaxDown                   int64         // the same
-	LeaderOnlyByLog           bool          // in a copy for a stored case, whose faults do not aim at a leader that raftsim has found itself
 	Plan                      *workplan.Plan
 	Snapshots                 Snapshots
 	Choices                   Choices

@@ -51,7 +51,7 @@ func (w *Watch) judgeRecovered(end *ending) {
 	inFiles, unclearInFiles := w.output.RecoveredInFiles(end != nil || w.config.Machine.Death != stage.Alive)
 	now := w.run.Kernel.Now()
 	w.takeRecovered()
-	if !w.recovery.hasHappened && !w.config.Runtime1 { // the first runtime does not tell
+	if !w.recovery.hasHappened {
 		if told := slices.Concat(panics, inFiles); end != nil && !crashed && len(told) > 0 {
 			end.bareMark = cmp.Or(end.bareMark, afterPanic+told[len(told)-1].Mark)
 		}
@@ -66,7 +66,7 @@ func (w *Watch) judgeRecovered(end *ending) {
 	}
 	for _, p := range slices.Concat(unclear, unclearInFiles) {
 		isOfCrash := crashed && end.panic.IsIn(p.Text)
-		mayHaveRecovered := now < w.recovery.toldUntil || w.config.Runtime1
+		mayHaveRecovered := now < w.recovery.toldUntil
 		_, isAtError := w.recoversAtError(p)
 		if mayHaveRecovered && !isOfCrash && !isAtError {
 			w.doubtPanic(p)

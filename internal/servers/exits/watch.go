@@ -17,16 +17,15 @@ import (
 
 // Config describes the machine of a server or a client.
 type Config struct {
-	Machine  *stage.Machine
-	Files    *files.FS
-	Sockets  *sockets.Stack
-	Role     *clusterfile.Role
-	Timeout  time.Duration // faults.timeout
-	Runtime1 bool          // its programs have the first runtime, which does not tell of recovered panics
-	Losses   *losses.Tracker
-	Journal  *journal.Journal
-	Doubts   *Doubts // of the run
-	Host     Host
+	Machine *stage.Machine
+	Files   *files.FS
+	Sockets *sockets.Stack
+	Role    *clusterfile.Role
+	Timeout time.Duration // faults.timeout
+	Losses  *losses.Tracker
+	Journal *journal.Journal
+	Doubts  *Doubts // of the run
+	Host    Host
 }
 
 // Host is the cluster, as one machine sees it.

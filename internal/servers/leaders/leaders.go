@@ -42,8 +42,7 @@ type Config struct {
 	File    *clusterfile.File
 	Servers int
 
-	ReadsOnlyLogs bool // it uses neither hooks nor guesses
-	IsSelfCheck   bool // that run takes votes back, and must show that the checkers notice lost writes
+	IsSelfCheck bool // that run takes votes back, and must show that the checkers notice lost writes
 }
 
 // Tracker follows the leaders of one run.
@@ -86,7 +85,7 @@ func New(cluster Cluster, c Config) *Tracker {
 // findsLeaderItself reports whether the run has neither a key leads, nor a reason to do without a leader.
 func (t *Tracker) findsLeaderItself() bool {
 	c := &t.config
-	return !c.ReadsOnlyLogs && c.Servers > 1 && c.File.FindsLeader() && !c.File.LogsLeader()
+	return c.Servers > 1 && c.File.FindsLeader() && !c.File.LogsLeader()
 }
 
 // likelyGroups takes each kind of server for a group. The servers of a small kind may belong to another, as a first member does.

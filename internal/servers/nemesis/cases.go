@@ -58,13 +58,13 @@ func SetLike(f *clusterfile.File, c, other *scenarios.Case) {
 	o := &c.Options
 	o.Cluster.Nodes = other.Options.Cluster.Nodes
 	if o.Faults.Damageable != 0 { // it is a minority of the drawn number of servers
-		d := Of(f, c.Seed, WayIn(c.Behaviour(), c.Overrides))
+		d := Of(f, c.Seed, WayIn(c.Overrides))
 		d.Servers = o.Cluster.Nodes
 		drawn := d.Mixed().Faults
 		o.Faults.Damageable, o.Faults.Damage = drawn.Damageable, drawn.Damage
 	}
 	o.Workload.Keys = other.Options.Workload.Keys
-	way := WayIn(c.Behaviour(), c.Overrides)
+	way := WayIn(c.Overrides)
 	olderFirst := slices.DeleteFunc(slices.Clone(c.Overrides), func(d sim.Disturbance) bool { return !IsOlderFirstLine(d) })
 	lone := slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return !Permits(f, d.Key.Purpose()) })
 	if len(lone) == 0 { // a single long fault needs its window

@@ -102,7 +102,7 @@ func (n *Nemesis) ChildCalls(server sim.ProcID, call, file string) (fault []sim.
 func (n *Nemesis) drawKillCaller(words *sim.Words) sim.Value {
 	c, now, end := &n.childCalls, int64(n.cluster.Now()), n.faultsEnd()
 	c.count++
-	hasFault := n.draw.HarshProcesses && n.draw.Name != minority.Name && n.draw.onceIn("kill-caller", 2) // that profile needs its kills
+	hasFault := n.draw.Name != minority.Name && n.draw.onceIn("kill-caller", 2) // that profile needs its kills
 	if !hasFault || now >= end || words.Below(1+c.count) != 0 {
 		return sim.Value{}
 	}

@@ -23,7 +23,6 @@ const (
 
 // crashPoints has those that a run has reached.
 type crashPoints struct {
-	byFile  bool                    // Switches.ByFile; without it, each place is one crash point
 	kinds   map[uint64]*kindsOfFile // by Place.ID
 	stalls  map[uint64]sim.Value    // see drawStallAtDisk
 	crashes evidence.ByName
@@ -96,10 +95,11 @@ func (n *Nemesis) EndedAt(p *native.Place, cause stage.DeathCause) {
 	}
 }
 
-// CrashPoints returns the crash points that the servers have reached, with the crashes at each. With BroadSweep,
-// only runs that know the files count, or a campaign would list each place once more without a file.
+// CrashPoints returns the crash points that the servers have reached, with the crashes at each. Of the runs with faults,
+// only those that know the files count, or a campaign would list each place once more without a file.
 func (n *Nemesis) CrashPoints() evidence.ByName {
-	if n.crashPoints.byFile || !n.draw.BroadSweep && Permits(n.file, faults.PurposePowerAt) {
+	isCalm := n.config.Faults.Timeout == 0
+	if n.draw.Sweep || isCalm && Permits(n.file, faults.PurposePowerAt) {
 		return n.crashPoints.crashes
 	}
 	return nil

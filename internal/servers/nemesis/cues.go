@@ -199,7 +199,7 @@ func (c cue) isStall() bool { return c == cueStall || c == cueStallEnd }
 func (n *Nemesis) oddsOfCue() int64 {
 	odds := cueRows()[n.cues.kind].odds >> n.draw.TriggerDoubles
 	if n.cues.kind.isStall() {
-		return max(odds/n.draw.StallRarity(n.config.Servers), 1)
+		return max(odds/n.draw.StallRarity(), 1)
 	}
 	return odds
 }

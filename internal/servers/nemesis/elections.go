@@ -40,7 +40,7 @@ func canElect(f *clusterfile.File) bool {
 }
 
 func (d *Draw) serversThatElect() int {
-	if d.Setups && !d.onceIn("large cluster", 3) { // it costs much, and adds little
+	if !d.onceIn("large cluster", 3) { // it costs much, and adds little
 		return d.fewestWithSpare()
 	}
 	return d.serversOf(slices.DeleteFunc(slices.Clone(d.file.Lineups), func(servers []*clusterfile.Role) bool { return len(servers) < fewServers }))
@@ -175,10 +175,6 @@ func (c termChooser) lastWrite() actions {
 		return atResponse | slowLeader | c.restart() | cutVoter
 	case 3, 4: // an old message must not undo a newer one
 		return atResponse | lagLeader | c.onceIn(2, swapFollowers) | c.stop()
-	case 5:
-		if c.draw.StallsFollower { // for its stored cases; this finds no bug of the benchmark
-			return atResponse | healCut | stallFollower | c.restart()
-		}
 	case 6, 7:
 		return atResponse | c.endAfterResponse()
 	}

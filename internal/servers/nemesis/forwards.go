@@ -39,7 +39,7 @@ func (n *Nemesis) atForward(e Send) []sim.Disturbance {
 	r, now := n.requests[e.From], n.cluster.Now()
 	isFresh := r.operation != "" && r.number < mostRequests && e.HeardClient >= r.since && now < e.HeardClient.Add(reaction)
 	toLeader := e.To < stage.ClientBase && (e.To == n.leader || !n.knowsLeaders())
-	if !n.draw.Snapshots || !isFresh || !toLeader {
+	if !isFresh || !toLeader {
 		return nil
 	}
 	n.requests[e.From] = request{operation: r.operation, number: r.number + 1, since: e.HeardClient + 1}

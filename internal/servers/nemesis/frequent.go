@@ -9,7 +9,7 @@ const purposeFrequent sim.Purpose = 163
 
 // wantsFrequent reports whether a mixed case gets the line. It cannot know the libraries, because a case needs no build.
 func (d *Draw) wantsFrequent() bool {
-	if !d.Snapshots || d.file.Snapshots.NotFrequent {
+	if d.file.Snapshots.NotFrequent {
 		return false
 	}
 	if d.snapshotsSoon != nil {

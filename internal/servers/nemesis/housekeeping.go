@@ -34,8 +34,11 @@ type seenStep struct {
 	call   Moment
 }
 
+// crashBlows end a server without a warning.
+var crashBlows = blowWeights{"kill": 1, "power": 1}
+
 func (n *Nemesis) aimsAtHousekeeping() bool {
-	return n.plans && n.draw.Snapshots && !n.focus.noHousekeeping && Permits(n.file, PurposeAimed)
+	return n.plans && !n.focus.noHousekeeping && Permits(n.file, PurposeAimed)
 }
 
 // aimAtCalls lets a server crash at one of its next disk calls, once in so many times.

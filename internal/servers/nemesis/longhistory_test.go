@@ -4,8 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"raftsim/internal/past/versions"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 )
 
@@ -13,27 +11,24 @@ func TestSeedsWithALongHistory(t *testing.T) {
 	cluster, single, without := fileWith(t, ""), fileWith(t, ""), fileWith(t, "[snapshots]\nbulk_writes = 0")
 	single.Lineups = append(single.Lineups[:0], single.Servers[:1])
 	for name, c := range map[string]struct {
-		file    *clusterfile.File
-		version int
-		last    uint64
-		want    []uint64
+		file *clusterfile.File
+		last uint64
+		want []uint64
 	}{
-		"a cluster":           {cluster, behaviour.Newest, 1500, []uint64{400, 801, 1202}},
-		"a single server":     {single, behaviour.Newest, 2000, []uint64{700, 1709}},
-		"without bulk writes": {without, behaviour.Newest, 1500, nil},
-		"a stored case":       {cluster, 9, 200, []uint64{6, 95, 184}},
-		"with older shares":   {single, 7, 200, []uint64{6, 95, 184}},
+		"a cluster":           {cluster, 1500, []uint64{400, 801, 1202}},
+		"a single server":     {single, 2000, []uint64{700, 1709}},
+		"without bulk writes": {without, 1500, nil},
 	} {
 		var got []uint64
 		for seed := range c.last {
-			if Of(c.file, seed, Way{Behaviour: versions.Of(versions.Implied(c.version))}).Name == longHistory.Name {
+			if Of(c.file, seed, Way{}).Name == longHistory.Name {
 				got = append(got, seed)
 			}
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: got the seeds %v, want %v", name, got, c.want)
 		}
-		if first := FirstLongHistory(c.file); c.version == behaviour.Newest && first != append(got, 0)[0] {
+		if first := FirstLongHistory(c.file); first != append(got, 0)[0] {
 			t.Errorf("%s: the summary names seed %d", name, first)
 		}
 	}

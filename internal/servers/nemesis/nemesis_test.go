@@ -9,7 +9,6 @@ import (
 
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/contract"
-	"raftsim/internal/run/seedflags"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
@@ -67,8 +66,7 @@ func runOf(t *testing.T, f *clusterfile.File, c *scenarios.Case, lines ...string
 		c.Overrides = append(c.Overrides, d)
 	}
 	r, o := &fakeRun{vocabulary: v}, &c.Options
-	o.Workload.Application = seedflags.RealServers // as a catalogue does
-	config := contract.Config{Noisy: c.Base.Noisy, Seed: c.Base.Seed, Overrides: c.Overrides, Servers: o.Cluster.Nodes, Window: o.Run.Window, Faults: o.Faults, Behaviour: c.Behaviour()}
+	config := contract.Config{Noisy: c.Base.Noisy, Seed: c.Base.Seed, Overrides: c.Overrides, Servers: o.Cluster.Nodes, Window: o.Run.Window, Faults: o.Faults}
 	r.Nemesis = New(f, config, new(sim.Fates), r)
 	check(t, r.fates.Reset(sim.FatesConfig{
 		Vocabulary: v, Noisy: config.Noisy, Seed: config.Seed, Overrides: c.Overrides, CloseAt: sim.Time(config.Window), Record: true,
@@ -124,8 +122,8 @@ func TestPlaceHoldsAsManyGoroutinesAsItsLineSays(t *testing.T) {
 }
 
 // play gives a run steady events, and returns its timed faults.
-func (r *fakeRun) play(kindsOfLines int) []sim.Disturbance {
-	r.Formed(kindsOfLines)
+func (r *fakeRun) play() []sim.Disturbance {
+	r.Formed()
 	r.Leads(1)
 	all := r.Begin()
 	for ; r.now < sim.Time(r.Window()); r.now += sim.Time(100 * time.Millisecond) {
@@ -140,7 +138,7 @@ func TestSeedsChooseOnlyPermittedFaults(t *testing.T) {
 		f, count := fileWith(t, fmt.Sprintf(`survives = ["aimed", %q]`, family)), 0
 		for seed := range uint64(40) {
 			r := runOf(t, f, MixedCase(f, seed))
-			for _, d := range r.play(0) {
+			for _, d := range r.play() {
 				if slices.ContainsFunc(Becomes(d), func(p sim.Purpose) bool { return FamilyOf(p) != family }) {
 					t.Fatalf("seed %d with %s has %s", seed, family, r.vocabulary.Line(d))
 				}
@@ -186,16 +184,6 @@ func TestSeedsDrawEachProfileAndFamily(t *testing.T) {
 	}
 	if got, want := distinct(profiles), "dense elections forwards leader log long-history majorities minority old-leader plain races requests snapshots sweep winners"; got != want {
 		t.Errorf("seeds draw the profiles %s, want %s", got, want)
-	}
-}
-
-func TestLogLinesDoNotChangeTheFaults(t *testing.T) {
-	f := fileWith(t, "")
-	for seed := range uint64(40) {
-		quiet, talkative := runOf(t, f, MixedCase(f, seed)).play(0), runOf(t, f, MixedCase(f, seed)).play(100)
-		if !slices.Equal(quiet, talkative) {
-			t.Errorf("seed %d has %d faults, and with log lines %d", seed, len(quiet), len(talkative))
-		}
 	}
 }
 

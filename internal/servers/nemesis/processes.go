@@ -22,7 +22,7 @@ func processSpecs() []sim.Spec {
 }
 
 func (n *Nemesis) processNoise() sim.Noise {
-	if !n.draw.HarshProcesses || n.config.Faults.Window == 0 {
+	if n.config.Faults.Window == 0 {
 		return sim.Noise{}
 	}
 	return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 2}, Draw: func(*sim.Words) sim.Value { return sim.Value{N: 1} }}

@@ -48,12 +48,10 @@ type focus struct {
 	setOptions     func(*Draw, *scenarios.Options)
 	jumps          func(*Draw) bool // whether the run has time jumps
 	snapshotsSoon  func(*Draw) bool // whether it has the line frequent-snapshots
-	rarityOfStall  func(d *Draw, servers int) int64
 
 	// These turn off faults that other profiles have.
 	noSureFaults      func(*Nemesis) bool
 	noSurePowerLosses bool
-	noSureStalls      bool
 	noHousekeeping    bool
 	noSplits          bool
 	noLoneFault       bool

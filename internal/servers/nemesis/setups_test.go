@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/sim"
 )
@@ -101,7 +100,7 @@ func TestEachHundredSeedsHaveTheShares(t *testing.T) {
 	for first := uint64(0); first < 3000; first += 100 {
 		runs := map[string]int64{}
 		for seed := first; seed < first+100; seed++ {
-			runs[knobs(seed).profile(f, behaviour.Behaviour{Races: true}).Name]++
+			runs[knobs(seed).profile(f).Name]++
 		}
 		for name, weight := range weights {
 			if max(runs[name]-weight, weight-runs[name]) > 3 {

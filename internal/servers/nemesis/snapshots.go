@@ -65,7 +65,7 @@ type planner struct {
 
 // Serving is the event of a cluster that has formed, after Begin.
 func (n *Nemesis) Serving() []sim.Disturbance {
-	if !n.plans || !n.draw.Snapshots || !n.Active() {
+	if !n.plans || !n.Active() {
 		return nil
 	}
 	p := &n.planner
@@ -182,7 +182,7 @@ func mayPlan(f *clusterfile.File, p sim.Purpose) bool {
 // isPlanned reports whether the planner proposes values for a purpose.
 func (n *Nemesis) isPlanned(p sim.Purpose) bool {
 	isOfRounds := p == PurposeReset || slices.Contains(waysAway(), p) || slices.Contains(restarts(), p)
-	return n.draw.Snapshots && (p == PurposeBulk || p == PurposeTimeJump || IsSetup(p) || p == PurposeHold || isOfRounds && n.focus.hasRounds)
+	return p == PurposeBulk || p == PurposeTimeJump || IsSetup(p) || p == PurposeHold || isOfRounds && n.focus.hasRounds
 }
 
 func (p *planner) anyServer() sim.ProcID { return p.servers[p.words.Below(uint64(len(p.servers)))] }

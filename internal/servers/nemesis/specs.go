@@ -9,7 +9,6 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/engine/linux/sockets"
-	"raftsim/internal/past/versions"
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/disk"
 	"raftsim/internal/run/stage"
@@ -61,7 +60,7 @@ const ofLife = sim.FieldA | sim.FieldEpoch
 
 // Check returns an error if a run of so many servers cannot have the value of a line.
 func Check(d sim.Disturbance, servers int) error {
-	return cmp.Or(versions.CheckLine(d), checkTCP(d), checkSide(d, servers), checkMinority(d, servers))
+	return cmp.Or(checkTCP(d), checkSide(d, servers), checkMinority(d, servers))
 }
 
 // OnlyForServers reports whether a fault of a purpose cannot name a client. Package faults checks its own.

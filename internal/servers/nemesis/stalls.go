@@ -31,9 +31,8 @@ const mostPassages = 1000
 
 // Passage says what happens to a goroutine that has reached a place.
 type Passage struct {
-	Key    sim.Key
-	Chosen bool     // the fates have just chosen a stall for the place
-	From   sim.Time // goroutines pass freely before this time, which may be sim.Never
+	Key  sim.Key
+	From sim.Time // goroutines pass freely before this time, which may be sim.Never
 
 	Length time.Duration     // for which this goroutine is paused
 	Times  int64             // the most goroutines that are paused here
@@ -50,7 +49,7 @@ func (n *Nemesis) Reached(server sim.ProcID, p *native.Place) Passage {
 		s = n.askStall(key, p)
 		n.cues.stalls[key] = s
 	}
-	passage := Passage{Key: key, Chosen: !asked && s != nil, From: sim.Never}
+	passage := Passage{Key: key, From: sim.Never}
 	left := n.Window() - time.Duration(now)
 	if s == nil || s.passed > s.Value.N || left <= 0 {
 		return passage
@@ -91,11 +90,6 @@ func (n *Nemesis) Stalled(server sim.ProcID, p *native.Place, length time.Durati
 	return append(atStart, n.cue(server, cueStallEnd, p.ID, length, name)...)
 }
 
-// NamesPlace reports whether the ordinal of a key is the hash of a place.
-func NamesPlace(k sim.Key) bool {
-	return k.Purpose() == PurposeGoroutine || k.Purpose() == PurposeAimed && cue(k.Subject().Kind).isStall()
-}
-
 // drawStall draws the fate of the place that is asked about. A run has many short stalls or a few long ones.
 func (n *Nemesis) drawStall(words *sim.Words) sim.Value {
 	if v := n.drawSureStall(words); !v.Calm() {
@@ -110,7 +104,7 @@ func (n *Nemesis) drawStall(words *sim.Words) sim.Value {
 	if !chosen {
 		return v
 	}
-	rarity, timeout := n.draw.StallRarity(n.config.Servers), int64(n.config.Faults.Timeout)
+	rarity, timeout := n.draw.StallRarity(), int64(n.config.Faults.Timeout)
 	longest := timeout * rarity / 32
 	if n.isRare() {
 		longest = min(4*longest, 8*timeout)
@@ -124,7 +118,7 @@ func (n *Nemesis) drawStall(words *sim.Words) sim.Value {
 
 // choosePlace decides whether that place gets a stall. The value lacks the length.
 func (n *Nemesis) choosePlace(words *sim.Words) (v sim.Value, chosen bool) {
-	odds := n.draw.StallRarity(n.config.Servers)
+	odds := n.draw.StallRarity()
 	if isPlumbing(n.cues.place.Package) {
 		odds *= 8
 	}
@@ -135,9 +129,7 @@ func (n *Nemesis) choosePlace(words *sim.Words) (v sim.Value, chosen bool) {
 	if !chosen || initializes.MatchString(n.cues.place.Name) {
 		return sim.Value{}, false
 	}
-	if !n.draw.Runtime1 {
-		v.Text = n.cues.place.Name
-	}
+	v.Text = n.cues.place.Name
 	return v, true
 }
 

@@ -11,7 +11,6 @@ package nemesis
 
 import (
 	"raftsim/faults"
-	"raftsim/internal/past/versions"
 	"raftsim/internal/run/disk"
 	"raftsim/sim"
 )
@@ -26,19 +25,15 @@ const (
 
 // sureFaults says which of these faults the noise has drawn.
 type sureFaults struct {
-	on            bool
-	syncs, stalls int64 // with a fault
-	counted       struct{ syncs, places int64 }
-	passed        int64    // the syncs since the next power loss is due
-	spoilAt       sim.Time // the next sync from then on fails, or fills the disk; 0 for none
+	on      bool
+	syncs   int64 // with a fault
+	counted struct{ syncs, places int64 }
+	passed  int64    // the syncs since the next power loss is due
+	spoilAt sim.Time // the next sync from then on fails, or fills the disk; 0 for none
 }
 
-func (n *Nemesis) beginSureFaults(kindsOfLines int) {
+func (n *Nemesis) beginSureFaults() {
 	if !n.plans {
-		return
-	}
-	if !n.draw.SureFaults {
-		n.sure.on = versions.GetsSureFaults(kindsOfLines)
 		return
 	}
 	needsCalm := n.focus.noSureFaults != nil && n.focus.noSureFaults(n)
@@ -76,7 +71,7 @@ func (n *Nemesis) interruptSync(server sim.ProcID) []sim.Disturbance {
 	}
 	// The first sync after a given time is mostly the first of a burst. A server with syncs to spare gets later ones too.
 	spare := min(s.counted.syncs/(s.syncs+1)/2, longestBurst)
-	if n.draw.SureFaults && s.passed < words.Between(0, spare) {
+	if s.passed < words.Between(0, spare) {
 		s.passed++
 		return nil
 	}
@@ -99,17 +94,13 @@ func (n *Nemesis) interruptSync(server sim.ProcID) []sim.Disturbance {
 func (n *Nemesis) drawSureStall(words *sim.Words) sim.Value {
 	s, place := &n.sure, n.cues.place
 	suits := !n.cues.starting && !place.Disk && !isPlumbing(place.Package)
-	if !s.on || n.focus.noSureStalls || !suits {
+	if !s.on || !suits {
 		return sim.Value{}
 	}
 	s.counted.places++
-	if !n.draw.SureFaults && !versions.DrawsSureStall(words, s.stalls) {
+	if words.Between(1, sureStalls+s.counted.places) > sureStalls*3/4 {
 		return sim.Value{}
 	}
-	if n.draw.SureFaults && words.Between(1, sureStalls+s.counted.places) > sureStalls*3/4 {
-		return sim.Value{}
-	}
-	s.stalls++
 	now, longest := int64(n.cluster.Now()), int64(min(2*n.file.Plan.Pause, n.file.Timeout))
 	return sim.Value{At: words.Between(now, max(now, (now+n.faultsEnd())/2)), For: LogBelow(words, longest, 2), N: surePassages - 1}
 }

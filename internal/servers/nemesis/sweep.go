@@ -23,7 +23,7 @@ var sweep = Profile{
 	shape: shape{length: 2, density: 1, breadth: 30},
 	needs: needs{needsAll: []string{"aimed", "goroutine"}, needsOne: []string{"kill", "power"}},
 	focus: focus{
-		isFocused: true, isWide: true, earlyOnceIn: 4, countServers: (*Draw).serversOfSweep, jumps: (*Draw).mostlyJumps,
+		isFocused: true, isWide: true, earlyOnceIn: 4, countServers: (*Draw).sometimesFewest, jumps: (*Draw).mostlyJumps,
 		slowBulk: func(d *Draw) bool { return d.onceIn("bulk writes", 2) },
 		atPlace:  (*Nemesis).drawStallAtDisk, atCue: (*Nemesis).drawAfterStallAtDisk,
 	},
@@ -32,14 +32,7 @@ var sweep = Profile{
 // Healthy replicas repair what one server loses. So some runs have the fewest servers that the file permits, and in
 // some, each server crashes at the same crash points.
 
-func (d *Draw) serversOfSweep() int {
-	if !d.BroadSweep {
-		return 0
-	}
-	return d.sometimesFewest()
-}
-
-func (d *Draw) sweepsTogether() bool { return d.BroadSweep && d.onceIn("sweep together", 3) }
+func (d *Draw) sweepsTogether() bool { return d.onceIn("sweep together", 3) }
 
 // drawStallAtDisk draws the fate of the crash point that is asked about. With sweepsTogether, all servers get that of the first one.
 func (n *Nemesis) drawStallAtDisk(words *sim.Words) (sim.Value, bool) {
@@ -91,7 +84,7 @@ func (n *Nemesis) drawAfterStallAtDisk(words *sim.Words) (sim.Value, bool) {
 	switch choice := words.Below(6); {
 	case choice == 0:
 		a.delay = drawDelay(words, k.Timeout)
-	case choice == 1, choice == 2 && n.draw.BroadSweep, choice == 3 && n.cues.place.Writes: // a power loss can undo a harmful step that a kill keeps
+	case choice == 1, choice == 2, choice == 3 && n.cues.place.Writes: // a power loss can undo a harmful step that a kill keeps
 		if Permits(n.file, faults.PurposeCrashAt) {
 			a.blow = blowKill
 		}

@@ -1,23 +1,21 @@
 package nemesis
 
-// Lines such as "wide = yes" record choices of a seed about its whole run. Package versions reads the lines of older cases
-// that stand for a version.
+// Lines such as "wide = yes" record choices of a seed about its whole run.
 
 import (
 	"slices"
 	"time"
 
 	"raftsim/internal/past/versions"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/seedflags"
 	"raftsim/sim"
 )
 
 // Way decides what a seed chooses.
 type Way struct {
-	behaviour.Behaviour
-	Wide  bool // most operations, with like weights, and at most fewServers
-	Sweep bool // the profile is sweep
+	Formed bool // faults begin when the cluster has formed, and the run ends a timeout after its last response
+	Wide   bool // most operations, with like weights, and at most fewServers
+	Sweep  bool // the profile is sweep, and each kind of file at a call of the disk is a place of its own
 }
 
 // Switches has all such lines of a run.
@@ -27,7 +25,6 @@ type Switches struct {
 	Waited      time.Duration // how long the window of a recorded run has waited for that
 	Early       bool          // the faults begin at the start
 	Places      bool          // the servers report their places
-	ByFile      bool          // each kind of file at a call of the disk is a place of its own
 	Inspections bool          // a further client compares the states of the servers
 	LaterPOSIX  bool          // each disk gets the model posix once its server has started
 	OlderFirst  bool          // see purposeOlderFirst
@@ -42,8 +39,9 @@ type Switches struct {
 func (s *Switches) HadFrequentSnapshots() bool { return s.frequent != nil && *s.frequent }
 
 // WayIn returns the way of a case. The noise needs it before the fates can be asked.
-func WayIn(b behaviour.Behaviour, lines []sim.Disturbance) Way {
-	return Way{Behaviour: b, Wide: slices.Contains(lines, switchLine(purposeWide)), Sweep: slices.Contains(lines, switchLine(purposeSweep))}
+func WayIn(lines []sim.Disturbance) Way {
+	has := func(p sim.Purpose) bool { return slices.Contains(lines, switchLine(p)) }
+	return Way{Formed: has(purposeFormed), Wide: has(purposeWide), Sweep: has(seedflags.PurposeSweep)}
 }
 
 // lines returns the lines that each new case with this way has.
@@ -52,17 +50,17 @@ func (w Way) lines() (all []sim.Disturbance) {
 		all = append(all, switchLine(purposeWide))
 	}
 	if w.Sweep {
-		all = append(all, switchLine(purposeSweep))
+		all = append(all, switchLine(seedflags.PurposeSweep))
 	}
-	return append(all, switchLine(behaviour.PurposeFormed), switchLine(seedflags.PurposeWindowWaits))
+	return append(all, switchLine(purposeFormed), switchLine(seedflags.PurposeWindowWaits))
 }
 
 // ReadSwitches asks the fates about the switches, which puts them into a recorded case. Call it once, before the first event.
 func (n *Nemesis) ReadSwitches() Switches {
 	s := Switches{Way: n.draw.Way, Waited: n.waited, fates: n.fates}
-	for _, p := range append(versions.Selecting(),
-		behaviour.PurposeFormed, purposeWide, purposeSweep, seedflags.PurposeWindowWaited, purposeKeyWrites, purposeKeyBytes, purposeKeyJump,
-	) {
+	for _, p := range [...]sim.Purpose{
+		purposeFormed, purposeWide, seedflags.PurposeSweep, seedflags.PurposeWindowWaited, purposeKeyWrites, purposeKeyBytes, purposeKeyJump,
+	} {
 		if n.isListed(keyOf(p)) {
 			s.ask(p)
 		}
@@ -72,8 +70,6 @@ func (n *Nemesis) ReadSwitches() Switches {
 	s.Inspections = n.file.Inspector() != nil && s.ask(purposeInspections)
 	s.LaterPOSIX = n.file.LaterPOSIX && s.ask(purposeLaterPOSIX)
 	s.OlderFirst = n.isListed(keyOf(purposeOlderFirst)) && s.ask(purposeOlderFirst)
-	s.ByFile = s.Sweep && s.BroadSweep && !s.Runtime1
-	n.crashPoints.byFile = s.ByFile
 	s.Control = s.ask(purposeControl)
 	s.SendBuffer = int(n.ask(keyOf(PurposeSendBuffer)).N)
 
@@ -111,12 +107,12 @@ func switchSpecs() []sim.Spec {
 	all := []sim.Spec{
 		flag(purposeInspections, "inspections", sim.ClassSetting, "the client c31 compares the states of the servers"),
 		flag(purposeWide, "wide", sim.ClassTiming, "the seed chooses most operations"),
-		flag(purposeSweep, "sweep", sim.ClassTiming, "the seed aims at disk calls"),
+		flag(seedflags.PurposeSweep, "sweep", sim.ClassTiming, "the seed aims at disk calls"),
 		flag(purposeLaterPOSIX, "later-posix", sim.ClassSetting, "the disks have the model posix after the start"),
 		flag(purposeFrequent, "frequent-snapshots", sim.ClassSetting, "raftsim changes the Raft library, so that snapshots are frequent"),
 		flag(purposeOlderFirst, "older-first", sim.ClassSetting, "the servers begin with the older release"),
 		flag(purposeNoPlaces, "no-places", sim.ClassTiming, "the servers do not report their places"),
-		flag(behaviour.PurposeFormed, "formed", sim.ClassTiming, "the faults wait until the cluster has formed"),
+		flag(purposeFormed, "formed", sim.ClassTiming, "the faults wait until the cluster has formed"),
 		flag(seedflags.PurposeWindowWaits, "window-waits", sim.ClassTiming, "the window begins when the cluster has formed"),
 		flag(purposeControl, "control", sim.ClassSetting, "all disks go back to an earlier moment"),
 		flag(purposeEarly, "early", sim.ClassSetting, "faults can be injected before the cluster serves"),

@@ -20,7 +20,7 @@ var needsOfHolders = needs{
 // planTakeHolders proposes that line for the rest of the run.
 func (p *planner) planTakeHolders(now int64) {
 	isChosen := p.focus.onlyChances || p.draw.onceIn("take holders", 2)
-	suitsRun := p.draw.Setups && p.config.Faults.Window > 0 && !p.focus.growsWindow && !p.focus.noTakeHolders
+	suitsRun := p.config.Faults.Window > 0 && !p.focus.growsWindow && !p.focus.noTakeHolders
 	if suitsRun && isChosen && needsOfHolders.fits(p.file) {
 		p.addSetups(p.plan(nil, sim.MakeKey(PurposeTakeHolders, sim.Subject{}), sim.Value{At: now, N: 1}))
 	}

@@ -37,7 +37,7 @@ func (d *Draw) sendBufferLines() []sim.Disturbance {
 
 // splitChance returns the fraction of the writes that are split.
 func (d *Draw) splitChance() sim.Ratio {
-	if !d.SplitsWrites || d.noSplits || !d.onceIn("short segments", 4) {
+	if d.noSplits || !d.onceIn("short segments", 4) {
 		return sim.Ratio{}
 	}
 	return sim.Ratio{Num: 1, Den: 2 << d.between("short segments.rate", 0, 3)}

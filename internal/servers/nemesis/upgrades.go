@@ -3,7 +3,6 @@ package nemesis
 import (
 	"fmt"
 
-	"raftsim/internal/past/versions"
 	"raftsim/sim"
 )
 
@@ -36,14 +35,7 @@ func (n *Nemesis) upgradeNoise() sim.Noise {
 	if !n.file.Upgrades() {
 		return sim.Noise{}
 	}
-	if n.draw.EarlyUpgrades {
-		return always(n.drawUpgrade)
-	}
-	return sim.Noise{Chance: versions.ChanceOfUpgrade(), Draw: func(words *sim.Words) sim.Value {
-		slot := int64(n.question.Key.Subject().Ordinal)
-		at := versions.TimeOfUpgrade(words, int64(n.config.Faults.Window), slot)
-		return sim.Value{N: slot, At: at, For: max(1, n.downtime(words)/4)}
-	}}
+	return always(n.drawUpgrade)
 }
 
 // drawUpgrade always upgrades, mostly early, because the new build is the one under test. Half of the runs roll it back.

@@ -57,7 +57,7 @@ func (p *planner) planWinners(now int64) {
 		}
 	}
 	// If the log has no terms, only the clients can show two leaders in one. Both get writes, which no later round may overwrite.
-	if p.draw.Outages && !p.file.Servers[0].LogsTerm() {
+	if !p.file.Servers[0].LogsTerm() {
 		elect(CatchUp|LoneWrites|Restart, 1)
 		elect(LoneWrites|RestartOthers|Former|Read, 2)
 	}

@@ -14,7 +14,6 @@ import (
 	"raftsim/internal/bundle"
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
 )
@@ -141,7 +140,7 @@ func (p *packer) compile(ctx context.Context, s *Set) error {
 	if err := s.Compile(ctx); err != nil {
 		return err
 	}
-	_, err := s.For(behaviour.Behaviour{OuterGodebug: true}) // for the older cases of stores
+	_, err := s.For(true) // for the cases with run.outer_godebug
 	return err
 }
 
@@ -252,8 +251,6 @@ func (b *Bundled) types(_ context.Context, client int, _ grpcclient.Wanted, serv
 
 func (b *Bundled) lacks(s build.Source) error {
 	switch {
-	case s.Runtime1:
-		return bundle.ErrRuntime1
 	case s.Race && !b.Race:
 		return bundle.Lacks(clusterfile.FlagRace)
 	case s.Cover && !b.Cover:

@@ -86,7 +86,7 @@ func (s *Set) compile(ctx context.Context, name string, source build.Source) (*n
 	if s.Progress != nil {
 		source.Progress = func(p build.Progress) { s.Progress(name, p) }
 	}
-	source.Runtime1, source.OuterGodebug = s.runtime1, s.outerGodebug
+	source.OuterGodebug = s.outerGodebug
 	b, err := s.supplies().program(ctx, name, source)
 	if err == nil {
 		s.hasHooks = s.hasHooks || b.Hooked
@@ -115,7 +115,7 @@ func buildAndOpen(ctx context.Context, source build.Source) (*native.Binary, err
 // compileBulk builds the program that stands for all further bulk clients with requests.
 func (s *Set) compileBulk(ctx context.Context) (err error) {
 	r := s.File.RoleOf(bulk.FirstClient, 0)
-	if r.Requests == nil || r.Requests.GRPC || s.runtime1 {
+	if r.Requests == nil || r.Requests.GRPC {
 		return nil
 	}
 	source := r.Builds[0]

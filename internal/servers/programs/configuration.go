@@ -20,7 +20,7 @@ func (s *Set) Configuration() string {
 
 // EntryOf returns where the cache keeps the result of a check of these programs with this configuration.
 func EntryOf[T any](s *Set, check string) cache.Entry[T] {
-	hashCoversNewCases := s.others != nil && s.variant == variant{} && s.deferred == nil
+	hashCoversNewCases := s.others != nil && !s.outerGodebug && s.deferred == nil
 	if !hashCoversNewCases || s.isObserved() {
 		return cache.Entry[T]{}
 	}

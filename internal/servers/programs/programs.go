@@ -39,10 +39,10 @@ type Set struct {
 	origin       origin.Origin
 	stop         *native.Stop // nil without a debugger
 
-	variant                    // of binaries
-	twoGodebugs bool           // some program depends on variant.outerGodebug
-	hasHooks    bool           // some program has hooks in a Raft library
-	others      *otherVariants // nil before Compile
+	outerGodebug bool           // of binaries; see variants.go
+	twoGodebugs  bool           // some program depends on outerGodebug
+	hasHooks     bool           // some program has hooks in a Raft library
+	others       *otherVariants // nil before Compile
 
 	deferred func() (*Set, error) // if not nil, binaries lacks the upgrades; see DeferUpgrades
 }
@@ -162,7 +162,7 @@ func (s *Set) TypesFile(t *clusterfile.Types) string { return s.types[t] }
 
 // LacksHooks reports whether it is certain that no server has a known Raft library.
 func (s *Set) LacksHooks() bool {
-	return s.binaries != nil && s.deferred == nil && !s.runtime1 && !s.hasHooks
+	return s.binaries != nil && s.deferred == nil && !s.hasHooks
 }
 
 // ServerPrograms returns the builds of the servers, so that known entries can follow their functions.
@@ -178,7 +178,6 @@ func (s *Set) ServerPrograms() (all []names.Program) {
 }
 
 // LibrariesOf returns the known Raft libraries in all builds of a kind of server.
-// LibrariesOf returns the known Raft libraries in the builds of a role.
 func (s *Set) LibrariesOf(r *clusterfile.Role) (all []program.RaftLibrary) {
 	for _, b := range s.binaries[r] {
 		all = append(all, b.Raft...)
@@ -186,11 +185,10 @@ func (s *Set) LibrariesOf(r *clusterfile.Role) (all []program.RaftLibrary) {
 	return all
 }
 
-// AddCode adds the libraries and modules of a kind of server. The programs of runtime 1 do not list their libraries, so there
-// each module may be one.
+// AddCode adds the libraries and modules of a kind of server.
 func (s *Set) AddCode(f *defects.Finding, r *clusterfile.Role) {
 	f.Libraries = append(f.Libraries, s.LibrariesOf(r)...)
-	if len(f.Libraries) == 0 && !s.runtime1 {
+	if len(f.Libraries) == 0 {
 		return
 	}
 	info, err := buildinfo.ReadFile(s.binaries[r][0].Path)
@@ -199,8 +197,5 @@ func (s *Set) AddCode(f *defects.Finding, r *clusterfile.Role) {
 	}
 	for _, module := range info.Deps {
 		f.Modules = append(f.Modules, module.Path)
-		if s.runtime1 {
-			f.Libraries = append(f.Libraries, program.RaftLibrary{Path: module.Path, Version: module.Version})
-		}
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
@@ -64,11 +63,11 @@ func (s *Set) withUpgrades() (*Set, error) {
 }
 
 // ForFaults returns a system with the builds that the faults of a case can start. random says that its seed chooses timed faults.
-func (s *Set) ForFaults(random bool, seed uint64, b behaviour.Behaviour, lines []sim.Disturbance) (*Set, error) {
+func (s *Set) ForFaults(random bool, seed uint64, lines []sim.Disturbance) (*Set, error) {
 	if s.deferred == nil {
 		return s, nil
 	}
-	drawn := nemesis.Of(nemesis.WithKeysOf(s.File, lines), seed, nemesis.WayIn(b, lines))
+	drawn := nemesis.Of(nemesis.WithKeysOf(s.File, lines), seed, nemesis.WayIn(lines))
 	needsBoth := func(d sim.Disturbance) bool {
 		return d.Key.Purpose() == nemesis.PurposeUpgrade || nemesis.IsOlderFirstLine(d)
 	}
@@ -80,9 +79,9 @@ func (s *Set) ForFaults(random bool, seed uint64, b behaviour.Behaviour, lines [
 
 // PrepareRun is a scenarios.Description.PrepareRun.
 func (s *Set) PrepareRun(c *scenarios.Case) error {
-	s, err := s.ForFaults(c.Base.Noisy && c.Options.Faults.Window > 0, c.Seed, c.Behaviour(), c.Overrides)
+	s, err := s.ForFaults(c.Base.Noisy && c.Options.Faults.Window > 0, c.Seed, c.Overrides)
 	if err == nil {
-		_, err = s.For(c.Behaviour())
+		_, err = s.For(c.Options.Run.OuterGodebug)
 	}
 	return err
 }

@@ -1,6 +1,6 @@
 package programs
 
-// A set compiles one variant of its programs. At the first stored case that needs another one, a further set compiles them again.
+// A set compiles its programs for one value of run.outer_godebug. At the first case that needs the other one, a further set compiles them again.
 
 import (
 	"context"
@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"raftsim/internal/engine/build"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
@@ -21,18 +20,8 @@ func withHooks(f *clusterfile.File, r *clusterfile.Role, source build.Source) bu
 	return source
 }
 
-// HasRuntime1 reports whether the programs have the runtime of the oldest cases.
-func (s *Set) HasRuntime1() bool { return s.runtime1 }
-
-// variant has what a stored case changes in its programs. New cases have the zero value.
-type variant struct{ runtime1, outerGodebug bool }
-
-func variantOf(b behaviour.Behaviour) variant {
-	return variant{runtime1: b.Runtime1, outerGodebug: b.OuterGodebug}
-}
-
-// Prefer makes Compile build the programs for a stored case, and not those for new cases.
-func (s *Set) Prefer(b behaviour.Behaviour) { s.variant = variantOf(b) }
+// Prefer says for which value of run.outer_godebug Compile builds the programs.
+func (s *Set) Prefer(outerGodebug bool) { s.outerGodebug = outerGodebug }
 
 // LacksOwnGodebug reports whether a release has other GODEBUG defaults than its own.
 func (s *Set) LacksOwnGodebug() bool { return s.twoGodebugs && s.outerGodebug }
@@ -48,24 +37,20 @@ type otherVariant struct {
 	err error // of its compilation
 }
 
-// For returns the set with the programs for a case.
-func (s *Set) For(b behaviour.Behaviour) (*Set, error) {
-	v := variantOf(b)
-	if !s.twoGodebugs {
-		v.outerGodebug = s.outerGodebug
-	}
-	if v == s.variant || s.others == nil {
+// For returns the set with the programs for a value of run.outer_godebug.
+func (s *Set) For(outerGodebug bool) (*Set, error) {
+	if !s.twoGodebugs || outerGodebug == s.outerGodebug || s.others == nil {
 		return s, nil
 	}
 	s.others.Lock()
 	defer s.others.Unlock()
 	for _, other := range s.others.all {
 		hasEnoughBuilds := other.set.deferred == nil || s.deferred != nil
-		if other.set.variant == v && hasEnoughBuilds {
+		if hasEnoughBuilds {
 			return other.set, other.err
 		}
 	}
-	other := &Set{Progress: s.Progress, File: s.File, ServerArgs: s.ServerArgs, types: s.types, variant: v}
+	other := &Set{Progress: s.Progress, File: s.File, ServerArgs: s.ServerArgs, types: s.types, outerGodebug: outerGodebug}
 	other.supplier, other.stop, other.deferred = s.supplier, s.stop, s.deferred
 	err := other.compilePrograms(context.Background())
 	s.others.all = append(s.others.all, otherVariant{other, err})
@@ -91,7 +76,7 @@ func (s *Set) Prepare(c *scenarios.Case) (string, error) {
 	if err != nil {
 		return s.build, err // it differs from each whole build, so a pass needs similar runs
 	}
-	s, err = s.For(c.Behaviour())
+	s, err = s.For(c.Options.Run.OuterGodebug)
 	return s.build, err
 }
 

@@ -15,23 +15,21 @@ import (
 
 func TestClientsGoToACue(t *testing.T) {
 	const cueAt, settling = sim.Time(2 * time.Second), 500 * time.Millisecond
-	visits := map[bool]map[string]int{true: {}, false: {}}
+	visits := map[string]int{}
 	for seed := range uint64(60) {
-		for triggers := range visits {
-			b, s := newBench(t, workplan.Settings{Model: "kv"}), newStore()
-			b.config.Seed, b.config.Triggers, b.config.Settling = seed, triggers, settling
-			wantPass(t, b, b.play(func(o messages.Op) messages.Message {
-				if last, some := b.cues[2]; !some && b.Now() > cueAt {
-					b.Cue(2, true)
-				} else if some && b.isFresh(last) {
-					visits[triggers][o.Server]++
-				}
-				return s.serve(o)
-			}))
-		}
+		b, s := newBench(t, workplan.Settings{Model: "kv"}), newStore()
+		b.config.Seed, b.config.Settling = seed, settling
+		wantPass(t, b, b.play(func(o messages.Op) messages.Message {
+			if last, some := b.cues[2]; !some && b.Now() > cueAt {
+				b.Cue(2, true)
+			} else if some && b.isFresh(last) {
+				visits[o.Server]++
+			}
+			return s.serve(o)
+		}))
 	}
-	if with, without := visits[true], visits[false]; with["n2"] < 2*with["n1"] || without["n2"] >= 2*without["n1"] {
-		t.Errorf("operations just after a cue of n2: %v with triggers, %v without", with, without)
+	if visits["n2"] < 2*visits["n1"] || visits["n2"] == 0 {
+		t.Errorf("operations just after a cue of n2: %v", visits)
 	}
 }
 

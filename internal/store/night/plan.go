@@ -15,8 +15,8 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/origin"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/store"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
@@ -131,7 +131,7 @@ func programsOf(build string) string {
 // simulator returns store.Tally.Simulator. A raftsim from a folder has no version, so the digest of a built-in run stands for its search.
 var simulator = sync.OnceValue(func() string {
 	own := campaign.ReadBuild()
-	name := fmt.Sprintf("%s, behaviour %d", cmp.Or(own.Raftsim, own.Module), behaviour.Newest)
+	name := fmt.Sprintf("%s, behaviour %d", cmp.Or(own.Raftsim, own.Module), seedflags.NewestBehaviour)
 	cat, _ := scenarios.NewCatalogue(scenarios.Builtin()...) // only the scenarios of a user can be wrong
 	c, _ := cat.Case("mixed", 1)
 	if res, err := scenarios.Run(c); err == nil {
@@ -161,7 +161,7 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 		}
 		if cluster, ok := s.Protocol.(configured); ok {
 			files, servers = append(files, cluster.Configuration()), append(servers, cluster.Programs())
-			b.Runtime, b.Overlay = behaviour.LastRuntime, behaviour.Overlay
+			b.Runtime, b.Overlay = seedflags.LastRuntime, seedflags.Overlay
 		}
 		if cluster, ok := s.Protocol.(served); ok {
 			withoutClients = append(withoutClients, cluster.Servers())

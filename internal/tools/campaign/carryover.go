@@ -15,7 +15,7 @@ import (
 // HasOldRuntime reports whether a case of real servers or Go tests has runtime 1, so that [CarryOver] can take it.
 func HasOldRuntime(cat *scenarios.Catalogue, c *scenarios.Case) bool {
 	system, _ := cat.Describe(c.Scenario) // an unknown scenario has no runtimes
-	return system.CarryOver != nil && c.Behaviour().Runtime1
+	return system.CarryOver != nil && c.Options.Run.Runtime < 2
 }
 
 // CarryOver looks for a case of runtime 2 with the finding of a case of runtime 1. c comes from [SearchOf]. The new runtime

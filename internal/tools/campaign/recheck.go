@@ -9,8 +9,8 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/past/oldnames"
-	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/origin"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -123,7 +123,7 @@ func isUnchanged(cat *scenarios.Catalogue, f *scenarios.SeedFile, hasSameKeys bo
 		return true
 	}
 	then, now := origin.OfSeedFile(f), origin.OfScenarios(cat, f.Case.Scenario)
-	hasOtherTools := then.Go != now.Go || then.Raftsim != now.Raftsim || f.Case.Options.Run.Behaviour < behaviour.Newest
+	hasOtherTools := then.Go != now.Go || then.Raftsim != now.Raftsim || f.Case.Options.Run.Behaviour < seedflags.NewestBehaviour
 	return hasSameKeys && hasOtherTools && then.HasSourceOf(now)
 }
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/seedflags"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -67,7 +67,7 @@ func (s *search) brokenAt() (time.Duration, times) {
 // say how large or how long it is, and how its programs are built.
 func (s *search) unusual() []scenarios.Difference {
 	return slices.DeleteFunc(s.best.Options.Differences(), func(d scenarios.Difference) bool {
-		return slices.Contains([]string{"cluster.nodes", "workload.clients", "workload.keys", "workload.application", "run.window"}, d.Key) || behaviour.IsOption(d.Key)
+		return slices.Contains([]string{"cluster.nodes", "workload.clients", "workload.keys", "workload.application", "run.window"}, d.Key) || seedflags.IsImplied(d.Key)
 	})
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/seedflags"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -57,7 +57,7 @@ func (s *search) size(c *scenarios.Case) Size {
 	}
 	size := Size{Servers: c.Options.Cluster.Nodes + c.Options.Cluster.Spares, Clients: c.Options.Workload.Clients}
 	for _, d := range c.Options.Differences() {
-		if !slices.Contains([]string{"cluster.nodes", "cluster.spares", "workload.clients", "run.window"}, d.Key) && !behaviour.IsOption(d.Key) {
+		if !slices.Contains([]string{"cluster.nodes", "cluster.spares", "workload.clients", "run.window"}, d.Key) && !seedflags.IsImplied(d.Key) {
 			size.Options++
 		}
 	}
