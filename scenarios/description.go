@@ -52,9 +52,6 @@ type Description struct {
 	Prepare func(*Case) (build string, err error)
 	// PrepareRun compiles only the programs that the run of a case can start. If it is nil, Prepare does that.
 	PrepareRun func(*Case) error
-	// CarryOver returns a case of runtime 1 as one of the newest runtime, with the keys that its places have there. It
-	// makes one run. It is nil for a system without the option run.runtime.
-	CarryOver func(*Runner, *Case) (*Case, error)
 	// Lacks returns the function of the place in a line, if the programs do not have that function, or else "". It may be nil.
 	Lacks func(sim.Disturbance) string
 	// Futile returns why the fault of a line can have no effect in its case, or else "". It may be nil.

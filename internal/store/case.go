@@ -33,8 +33,6 @@ type Case struct {
 	Search      []byte    `json:"search,omitempty"`     // what the campaign remembers of its search for this case
 	Needs       *Needs    `json:"needs,omitempty"`      // nil if the case is not small, or from an earlier version
 	Stuck       bool      `json:"stuck,omitempty"`      // the finding is an exit, after which the cluster does not recover
-	// From is the ID of the case of runtime 1 that was carried over to this one. That case stays, but is no longer replayed.
-	From string `json:"carried_from,omitempty"`
 	// Fingerprint is nil unless the case was stored for it. Such a further case is a whole run without an explanation.
 	Fingerprint *fingerprint.Fingerprint `json:"fingerprint,omitempty"`
 	// Lost says which rare log lines of a further case the small case lacks.
@@ -113,13 +111,10 @@ func (s *Store) Cases(night string) (cases []Case, skipped []Skipped) {
 			}
 		}
 	}
-	for _, b := range best { // an original with a former identity has another place on the shelf
-		cases = slices.DeleteFunc(cases, func(c Case) bool { return c.isReplaced(b.carried) })
-	}
 	return cases, sortSkipped(skipped)
 }
 
-// CasesOf returns all readable cases of a finding, from all nights, smallest first. It leaves out those that were carried over.
+// CasesOf returns all readable cases of a finding, from all nights, smallest first.
 func (s *Store) CasesOf(identity string) (cases []Case) {
 	var all []storedCase
 	folders, _ := s.folders()
@@ -134,9 +129,7 @@ func (s *Store) CasesOf(identity string) (cases []Case) {
 	}
 	sortCases(all)
 	for _, c := range all {
-		if !c.isReplaced(all) {
-			cases = append(cases, c.Case)
-		}
+		cases = append(cases, c.Case)
 	}
 	return cases
 }
@@ -151,9 +144,11 @@ type storedCase struct {
 // isRunOf reports whether another case comes from the same seed.
 func (c *Case) isRunOf(other Case) bool { return c.Scenario == other.Scenario && c.Seed == other.Seed }
 
-// smallerFirst prefers a finished search at the same size, and then a case with a page.
+// smallerFirst prefers a finished search at the same size, and then a case with a page. A case of runtime 1 has most likely
+// lost its run, so only further cases come after it.
 func smallerFirst(a, b storedCase) int {
-	return cmp.Or(cmp.Compare(a.Size, b.Size), trueFirst(a.Shrunk, b.Shrunk), trueFirst(a.Page != "", b.Page != ""))
+	byKind := cmp.Or(trueFirst(!a.IsFurther(), !b.IsFurther()), trueFirst(a.Build.hasRuntime2(), b.Build.hasRuntime2()))
+	return cmp.Or(byKind, cmp.Compare(a.Size, b.Size), trueFirst(a.Shrunk, b.Shrunk), trueFirst(a.Page != "", b.Page != ""))
 }
 
 func sortCases(all []storedCase) {
@@ -168,7 +163,7 @@ func trueFirst(a, b bool) int {
 }
 
 // cases returns the cases of the night that matter, smallest first. Among cases with the same
-// finding, build, entry, needs, original and fingerprint, it ends with the first whose seed file is readable, and with the first
+// finding, build, entry, needs and fingerprint, it ends with the first whose seed file is readable, and with the first
 // such case that has a page.
 func (d *folder) cases() (cases []storedCase) {
 	var all []storedCase
@@ -179,13 +174,13 @@ func (d *folder) cases() (cases []storedCase) {
 	}
 	sortCases(all)
 	type group struct {
-		identity, build, known, needs, from string
-		page, further                       bool
-		fingerprint                         fingerprint.Fingerprint
+		identity, build, known, needs string
+		page, further                 bool
+		fingerprint                   fingerprint.Fingerprint
 	}
 	have := make(map[group]bool)
 	for _, c := range all {
-		key := group{identity: c.Identity, build: c.Build.key(), known: c.Known, needs: c.Needs.String(), from: c.From, page: c.Page != ""}
+		key := group{identity: c.Identity, build: c.Build.key(), known: c.Known, needs: c.Needs.String(), page: c.Page != ""}
 		if c.IsFurther() {
 			key.further, key.fingerprint = true, *c.Fingerprint
 		}
@@ -219,12 +214,11 @@ func (d *folder) readCase(f file) (c storedCase, ok bool) {
 // latest is there because an old case may take another path in a new build. viewed is the smallest
 // with a page, and counted is the smallest that no known entry has accepted. Both may be zero.
 // small has those with different needs, and runs those with different fingerprints. Both may show different bugs.
-// carried has those that come from a case of runtime 1; their originals are not pruned either.
 type shelf map[string]shelved
 
 type shelved struct {
 	smallest, latest, viewed, counted storedCase
-	small, runs, carried              []storedCase
+	small, runs                       []storedCase
 }
 
 // add takes the cases of the next night, smallest first.
@@ -249,10 +243,6 @@ func (s shelf) add(cases []storedCase) {
 			improve(&b.counted, c)
 		}
 		b.small = differing(append([]storedCase{c}, b.small...))
-		if c.From != "" {
-			b.carried = append(b.carried, c)
-		}
-		b.takePlaces()
 		s[c.Identity] = b
 	}
 	for _, c := range slices.Backward(cases) { // of two that are alike, the later night wins, and then the smaller case

@@ -117,7 +117,7 @@ func (p *pruner) cases(c *contents) error {
 	needed := make(map[string]bool) // by name
 	for _, k := range c.cases {
 		b := p.shelf[k.Identity]
-		listed := slices.ContainsFunc(slices.Concat(b.small, b.runs, b.carried), func(o storedCase) bool { return o.record == k.record }) || k.isReplaced(b.carried)
+		listed := slices.ContainsFunc(slices.Concat(b.small, b.runs), func(o storedCase) bool { return o.record == k.record })
 		needed[k.record] = listed || !k.whole || slices.Contains([]string{b.smallest.record, b.latest.record, b.viewed.record, b.counted.record}, k.record) || !c.tallied(&k.Case)
 	}
 	var records, others []file

@@ -12,9 +12,11 @@ import (
 // olderRuntimes counts runtime 1, and each earlier overlay of runtime 2.
 const olderRuntimes = 1 + seedflags.Overlay
 
+func (b Build) hasRuntime2() bool { return b.Runtime >= seedflags.LastRuntime }
+
 // runtime numbers these from 0 on.
 func (b Build) runtime() int {
-	if b.Runtime < seedflags.LastRuntime {
+	if !b.hasRuntime2() {
 		return 0
 	}
 	return 1 + b.Overlay
@@ -55,23 +57,4 @@ func (t *track) followRuntimeAfter(last int, c *contents, sights []sight) {
 		}
 	}
 	t.inRuntime[last], t.olderSearch = t.inRuntime[last] && !newer, t.olderSearch || newer
-}
-
-// takePlaces puts each case that was carried over to a newer runtime in the places of its original.
-func (b *shelved) takePlaces() {
-	for _, c := range b.carried {
-		for _, place := range []*storedCase{&b.smallest, &b.latest, &b.counted} {
-			if place.ID == c.From && (place != &b.counted || c.Known == "") {
-				*place = c
-			}
-		}
-		if at := slices.IndexFunc(b.small, func(o storedCase) bool { return o.ID == c.From }); at >= 0 {
-			b.small = differing(append([]storedCase{c}, slices.Delete(b.small, at, at+1)...))
-		}
-	}
-}
-
-// isReplaced reports whether one of some cases was carried over from c.
-func (c *Case) isReplaced(by []storedCase) bool {
-	return slices.ContainsFunc(by, func(o storedCase) bool { return o.From != "" && o.From == c.ID })
 }

@@ -5,33 +5,25 @@ import (
 	"testing"
 )
 
-func TestACarriedCaseTakesThePlaceOfItsOriginal(t *testing.T) {
+// Releases up to 2ea5a254 have stored a case of runtime 2 beside each one of runtime 1. The new one can be larger.
+func TestACaseOfRuntime2TakesThePlaceOfOneOfRuntime1(t *testing.T) {
 	s := newStore(t)
-	add := func(night int, c *Case) *Case {
+	add := func(night, runtime int, size uint64) Case {
 		saved := checkpoint(night, 1, 1, 100).show(bugA, "calm", 10, "")
-		c.Identity, c.Night, c.Build, c.Needs = bugA, nightName(night), saved.Plan.Build, &Needs{Faults: []string{"kill"}}
+		saved.Plan.Build.Runtime = runtime
+		c := Case{Identity: bugA, Night: nightName(night), Build: saved.Plan.Build, Size: size, Needs: &Needs{Faults: []string{"kill"}}}
 		must(t, s.Save(saved))
-		must(t, s.AddCase(c, []byte(c.Night), nil))
+		must(t, s.AddCase(&c, []byte(c.Night), nil))
 		return c
 	}
-	original := add(1, &Case{Size: 2})
-	carried := add(2, &Case{Size: 5, From: original.ID})
-	cases, _ := s.Cases("next")
-	same(t, "cases to replay", []Case{*carried}, cases)
-	same(t, "cases of the finding", []Case{*carried}, s.CasesOf(bugA))
+	original, carried, latest := add(1, 0, 2), add(2, 2, 5), add(3, 2, 9)
+	same(t, "cases of the finding", []Case{carried, latest, original}, s.CasesOf(bugA))
+	same(t, "case of the report", carried, *finding(t, history(t, s), bugA).Case)
 
-	smaller := add(3, &Case{Size: 4})
 	_, err := s.Prune(1)
 	must(t, err)
-	_, err = s.ReadFile(original.File)
-	must(t, err)
-	cases, _ = s.Cases("next")
-	same(t, "cases to replay after prune", []Case{*smaller}, cases)
-
-	renamed := &Case{Identity: bugB, Night: nightName(3), From: smaller.ID}
-	must(t, s.AddCase(renamed, []byte("renamed"), nil))
-	cases, _ = s.Cases("next")
-	same(t, "cases to replay with a new identity", []Case{*renamed}, cases)
+	cases, _ := s.Cases("next")
+	same(t, "cases to replay after prune", []Case{carried, latest}, cases)
 }
 
 func TestAnotherSearchNeedsMoreCleanRuns(t *testing.T) {

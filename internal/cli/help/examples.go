@@ -76,7 +76,7 @@ func seedFileHelp(command, scenario string) (h subject.Help) {
 		h.Example("Print the run of a file as a story.", "replay bug.seed --story")
 		h.Example("After a fix, replay all files that campaigns have written.", "replay simrun-out")
 		h.Group("Runs", "search", "known", "workers", "hang", "stop-at")
-		h.Group("Seed files", "explicit", "force", "measure", "carry-over")
+		h.Group("Seed files", "explicit", "force", "measure")
 		h.Group("Output", "story", "trace", "format", "verbose", "quiet")
 	case "shrink":
 		h.Example("Write bug-small.seed.", "shrink bug.seed")

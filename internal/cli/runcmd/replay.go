@@ -41,7 +41,6 @@ type replayFlags struct {
 	explicit string
 	force    bool
 	measure  bool
-	carry    bool
 	stopAt   string
 	hang     time.Duration
 
@@ -94,10 +93,6 @@ The times of these runs count from the moment when the cluster has formed. Any
 violation in them counts, unless --known lists it: an edit can rename a bug.
 For a file without the first figure, give --measure while the bug is there.
 
-Older files of real servers and Go tests have runtime 1, and lose their runs
-after harmless edits. --carry-over looks for the same finding with runtime 2,
-in up to --search similar runs, and writes FILE-runtime2.seed. FILE stays.
-
 If two runs of a file differ, the code under test is not deterministic. Then the
 report says where they differ, and the exit code is 4.
 
@@ -124,7 +119,6 @@ had no effect are left out, so keep the original file after a fix.`,
 	flags.StringVar(&f.stopAt, "stop-at", "", "wait for a debugger before this `STEP`: a number from a trace, or violation")
 	f.similarFlags.add(cmd)
 	flags.BoolVar(&f.measure, "measure", false, "count how many similar runs fail, up to --search runs, and write that into the file; for real servers and Go tests")
-	flags.BoolVar(&f.carry, "carry-over", false, "write a file with the same finding and runtime 2 beside each file with runtime 1")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run after this long; 0 for no limit")
 	usage.AddExperiments(cmd, &f.experiments)
 	a.AddVolume(cmd)
@@ -291,7 +285,7 @@ func (a *app) replay(path string, f *replayFlags) (*document.Report, error) {
 	if !target.IsAsRecorded(r) {
 		a.NoteOtherBuild(path, file)
 	}
-	if r.Outcome != campaign.Reproduced || f.measure || f.carry || f.explicit != "" { // further runs follow
+	if r.Outcome != campaign.Reproduced || f.measure || f.explicit != "" { // further runs follow
 		single.announce(r.Result)
 	}
 	own := *r // r can become the result of a similar run
@@ -301,10 +295,7 @@ func (a *app) replay(path string, f *replayFlags) (*document.Report, error) {
 	if failed == nil {
 		failed = a.measureFile(path, file, r, f)
 	}
-	if failed == nil && f.carry {
-		moved, failed = a.carryOver(path, file, r, f)
-	}
-	if failed == nil && moved == "" {
+	if failed == nil {
 		moved, failed = a.findMoved(path, file, r, f)
 	}
 	a.SetCode(replayCode(r.Outcome))
@@ -412,7 +403,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	if err != nil {
 		return nil, err
 	}
-	doubts := slices.Concat(a.doubts(file, r), knownInReplay(r), a.lostRun(file, r, f), olderName(file, r), a.otherOrigin(file, r))
+	doubts := slices.Concat(a.doubts(file, r), knownInReplay(r), goneCode(r), olderName(file, r), a.otherOrigin(file, r))
 	var commands []campaign.Command
 	switch { // suggest the explicit file for the next command
 	case written != "":
@@ -539,6 +530,20 @@ func allOrNot(missed int, all, not string) string {
 		return all
 	}
 	return fmt.Sprintf("%d of them %s", missed, not)
+}
+
+// goneCode returns a sentence if a file has faults in functions that the program lacks.
+func goneCode(r *campaign.Replayed) []string {
+	const mostNamed = 3
+	n := len(r.Gone)
+	if n == 0 {
+		return nil
+	}
+	functions := sim.Printable(strings.Join(r.Gone[:min(n, mostNamed)], ", "))
+	if n > mostNamed {
+		functions += fmt.Sprintf(" and %d more", n-mostNamed)
+	}
+	return []string{"The file has faults in code that the program no longer has: " + functions + "."}
 }
 
 // olderName returns a sentence if the run may have the finding of an older file under another name.

@@ -72,7 +72,7 @@ func (s *Shard) liveCase(identity string) *liveCase {
 		} else if tries++; tries <= triedMost || c.Build == s.plan.Build {
 			if r := s.try(c); (r.Outcome == store.Reproduced || r.Outcome == store.Moved) && (r.Known == "" || !mustCount) {
 				if live = (&liveCase{Case: c, made: r.made, similar: r.before}); r.Outcome == store.Moved {
-					live.ID, live.From, live.similar, live.moved = "", "", scenarios.Share{}, true
+					live.ID, live.similar, live.moved = "", scenarios.Share{}, true
 					live.KnownBefore = "" // this night can have another known list
 				}
 				break

@@ -22,7 +22,6 @@ const (
 	PartCase        Part = "stored case"
 	PartOldCase     Part = "reuse of a stored case"
 	PartSmallCase   Part = "smaller case"
-	PartCarryOver   Part = "case of the newest runtime"
 	PartSimilar     Part = "result of similar runs"
 	PartLiveness    Part = "liveness check"
 	PartExplanation Part = "explanation"

@@ -62,9 +62,6 @@ func (s *Shard) Replay(tell func(Replayed)) error {
 			continue
 		}
 		r := s.try(c)
-		if err := s.carryOver(r); err != nil {
-			return err
-		}
 		if s.ctx.Err() != nil {
 			return s.save()
 		}

@@ -5,9 +5,7 @@ package night
 import (
 	"cmp"
 	"context"
-	"errors"
 	"math"
-	"slices"
 	"time"
 
 	"raftsim/checker"
@@ -90,27 +88,6 @@ func (s *Shard) recheck(r *Replayed, file *scenarios.SeedFile, replayed *campaig
 	r.Similar.Before = store.Share{Failed: before.Failed, Runs: before.Runs}
 	r.Similar.Now = store.Share{Failed: now.Failed, Runs: now.Runs}
 	return replayed.SimilarRun()
-}
-
-// carryOver stores a case of the newest runtime for one of runtime 1 that shows its finding. If no similar run has the
-// finding there, the original stays in use.
-func (s *Shard) carryOver(r *Replayed) error {
-	from := r.Stored
-	if r.Finding() != r.Identity || from.IsFurther() || hangs(r.Identity) || !campaign.HasOldRuntime(s.config.Catalogue, r.made) ||
-		slices.ContainsFunc(s.store.CasesOf(r.Identity), func(c store.Case) bool { return c.From == from.ID }) {
-		return nil
-	}
-	w, err := campaign.CarryOver(s.ctx, s.searchFor(r), s.config.Hang)
-	if err != nil {
-		if !errors.Is(err, shrink.ErrPasses) {
-			s.omit(PartCarryOver, r.Identity, err)
-		}
-		return nil
-	}
-	delete(s.live, r.Identity)
-	return s.add(&liveCase{made: w.Case, similar: w.Similar, Case: store.Case{
-		Identity: r.Identity, Set: from.Set, Known: r.Known, Shrunk: from.Shrunk, Search: from.Search, SizeWords: from.SizeWords, From: from.ID,
-	}}, w.Result)
 }
 
 // measure gives a case of real servers or Go tests the form that survives edits and the share of its similar runs, unless it has

@@ -241,6 +241,23 @@ func (k *Known) replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenar
 	return r, nil
 }
 
+// goneFunctions returns Replayed.Gone.
+func goneFunctions(cat *scenarios.Catalogue, c *scenarios.Case, hits []uint32, took effects) (names []string) {
+	system, _ := cat.Describe(c.Scenario) // it has made a run
+	asked := map[string]bool{"": true}    // by the name of a place; each question reads the programs
+	for i, d := range c.Overrides {
+		hasEffect, isKnown := took[d.Key]
+		isIdle := hits[i] == 0 || isKnown && !hasEffect
+		if isIdle && system.Lacks != nil && !asked[d.Value.Text] {
+			asked[d.Value.Text] = true
+			if name := system.Lacks(d); name != "" && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
 // MoveTo makes r the replay of a file whose finding has moved to another run.
 func (r *Replayed) MoveTo(res *scenarios.Result) {
 	r.Result, r.Missed, r.Lost, r.Idle = res, 0, nil, nil
