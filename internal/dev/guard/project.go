@@ -260,10 +260,6 @@ var table = []room{
 	{name: "internal/servers/leaders", floor: 6, below: 5, imports: []string{"internal/servers/journal", "internal/servers/clusterfile"}},
 	{name: "internal/servers/holds", floor: 6, below: 5, imports: []string{"internal/servers/journal", "internal/servers/output", "internal/servers/nemesis", "internal/engine/native"}},
 	{name: "internal/servers/majority", floor: 6, below: 5, imports: []string{"internal/servers/clusterfile"}},
-	{name: "internal/servers/setups", floor: 6, below: 5, imports: []string{
-		"internal/servers/clusterfile", "internal/servers/nemesis", "internal/servers/workload", "internal/servers/workplan", "internal/servers/support", "internal/servers/leaders", "internal/servers/holds",
-		"internal/servers/majority", "internal/servers/journal", "internal/engine/linux/sockets",
-	}},
 	{name: "internal/servers/losses", floor: 6, below: 5, imports: []string{"internal/crash/...", "internal/engine/linux/files", "internal/engine/native", "internal/servers/history"}},
 	{name: "internal/servers/exits", floor: 6, below: 5, imports: []string{
 		"internal/crash/...", "internal/engine/linux/...", "internal/engine/native",
@@ -285,7 +281,7 @@ var table = []room{
 		"internal/servers/bulk",
 	}},
 	{name: "internal/servers/scope", floor: 6, below: 6, imports: []string{
-		"internal/servers/clusterfile", "internal/servers/exits", "internal/servers/programs", "internal/servers/requests", "internal/servers/setups", "internal/servers/workplan",
+		"internal/servers/clusterfile", "internal/servers/exits", "internal/servers/nemesis", "internal/servers/programs", "internal/servers/requests", "internal/servers/workplan",
 	}},
 	{name: "internal/servers/advice", floor: 6, below: 6, imports: []string{"internal/servers/clusterfile", "internal/servers/exits", "internal/servers/programs"}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{"internal/servers/...", "internal/crash/...", "internal/bundle", "internal/store/plaindata"}},

@@ -69,9 +69,9 @@ func (w *world) evidence() evidence.Counts {
 	w.writers.AddEvidence(&c)
 	w.workload.AddEvidence(&c)
 	w.addJumpEvidence(&c)
-	w.setups.AddEvidence(&c)
+	w.setups.addEvidence(&c)
 	if c.WithFaults > 0 {
-		w.setups.AddNeeds(&c)
+		w.setups.addNeeds(&c)
 	}
 	w.addSnapshotCrashes(&c)
 	if c.WithFaults > 0 && !w.workload.Bulk.HasGivenUp() {

@@ -11,7 +11,7 @@ func (v view) Works(id sim.ProcID) bool      { return v.node(id).mayRun() && v.R
 func (v view) Disk(id sim.ProcID) *disk.Disk { return v.node(id).Disk }
 func (v view) StruckFamilies() []string      { return v.struckFamilies() }
 func (v view) HasLostMember() bool           { return len(v.memberships) > 0 }
-func (v view) PlaysSetup() bool              { return v.setups.IsPlaying() }
+func (v view) PlaysSetup() bool              { return v.setups.playing != nil }
 func (v view) LastProgress() sim.Time        { return v.workload.Progress.LastProgress() }
 
 func (v view) OtherMachines() (all []sim.ProcID) {

@@ -25,7 +25,7 @@ type nearSnapshot struct {
 func (n *node) seeSnapshot() {
 	n.life.snapshot.calls = nemesis.CallsAfterSnapshot
 	n.world.counts.hadSnapshot = true
-	n.world.setups.SeeSnapshot()
+	n.world.setups.snapshots++
 }
 
 func (n *node) seeSnapshotStep(step kind.SnapshotStep) {
@@ -59,7 +59,7 @@ func (n *node) seeDiskCall(m nemesis.Moment, isRare bool) {
 
 // seeDiscard is a files.Config.Discards. A snapshot lets a server drop older data, and a new log file does not.
 func (n *node) seeDiscard() {
-	n.world.setups.SeeSnapshot()
+	n.world.setups.snapshots++
 	if !n.up() || !n.life.snapshot.isInRareCall {
 		return
 	}

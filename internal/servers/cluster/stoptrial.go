@@ -91,7 +91,7 @@ func (s *stopTrials) try(c contract.Config, server sim.ProcID, life uint64, goOn
 	}
 	w.referee.Rules, w.outlivesCase, w.window.waits = noRules{}, true, false
 	w.faultsEnded, w.rolling.active = true, false
-	w.setups.DropDue()
+	w.setups.due = nil
 	w.stopFaults()
 	t := &stopTrial{node: w.node(server)}
 	goOn(t)

@@ -18,7 +18,6 @@ import (
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/programs"
 	"raftsim/internal/servers/scope"
-	"raftsim/internal/servers/setups"
 	"raftsim/internal/servers/steps"
 	"raftsim/internal/servers/workload"
 	"raftsim/internal/servers/workplan"
@@ -178,7 +177,7 @@ func ownRules() []checker.Rule {
 		{Property: checker.StateMachineSafety, Name: "servers-disagree", Doc: "After the faults all servers come to the same state of each key; two did not."},
 		{Property: checker.StateMachineSafety, Name: "replicas-differ", Doc: "Servers at the same position have the same state; an inspection has found two states."},
 		{Property: checker.Liveness, Name: "quorum-without-answer", Doc: "While a majority works and is connected, clients get responses within the time of the key progress; they got none."},
-		{Property: checker.Liveness, Name: setups.RuleNoFailover, Doc: "While a minority is down or cut off, the other servers respond within the time of the key recovery; they did not."},
+		{Property: checker.Liveness, Name: nemesis.RuleNoFailover, Doc: "While a minority is down or cut off, the other servers respond within the time of the key recovery; they did not."},
 		{Property: checker.Liveness, Name: "replica-behind", Doc: "After the faults, each replica reaches the position of the others; an inspection shows one that has not."},
 		{Property: checker.Liveness, Name: "no-progress"},
 		{Property: checker.Liveness, Name: "no-final-reads"},

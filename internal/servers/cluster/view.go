@@ -1,8 +1,6 @@
 package cluster
 
 import (
-	"cmp"
-
 	"raftsim/internal/engine/native"
 	"raftsim/sim"
 )
@@ -11,13 +9,13 @@ import (
 // Those for only one package are in the file of its name.
 type view struct{ *world }
 
-func (v view) Now() sim.Time            { return v.stage.Kernel.Now() }
-func (v view) Ready(id sim.ProcID) bool { return v.Up(id) && v.node(id).life.ready }
-func (v view) Serves() bool             { return v.workload.Serves() }
-func (v view) Answers() uint64          { return v.workload.Answers() }
-func (v view) HasFormed() bool          { return v.window.formed() }
-func (v view) FaultsHaveEnded() bool    { return v.faultsEnded }
-func (v view) FaultsSoFar() uint64      { return v.faultsSoFar() }
+func (w *world) Now() sim.Time            { return w.stage.Kernel.Now() }
+func (w *world) Ready(id sim.ProcID) bool { return w.Up(id) && w.node(id).life.ready }
+func (v view) Serves() bool               { return v.workload.Serves() }
+func (v view) Answers() uint64            { return v.workload.Answers() }
+func (v view) HasFormed() bool            { return v.window.formed() }
+func (v view) FaultsHaveEnded() bool      { return v.faultsEnded }
+func (v view) FaultsSoFar() uint64        { return v.faultsSoFar() }
 
 func (v view) Process(id sim.ProcID) *native.Process {
 	if !v.Up(id) {
@@ -27,5 +25,4 @@ func (v view) Process(id sim.ProcID) *native.Process {
 }
 
 func (v view) WakeProcess(id sim.ProcID)     { v.node(id).wake() }
-func (v view) WithholdVerdict(why string)    { v.cutOff = cmp.Or(v.cutOff, why) }
 func (v view) Queue(timed []sim.Disturbance) { v.queue(timed) }

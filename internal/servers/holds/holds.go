@@ -1,6 +1,6 @@
 // Package holds holds goroutines of real servers in gaps, and lets them go on. nemesis/holds.go says why.
 //
-// Only a round of package setups holds any, and it releases all of them. No rule demands responses during a round, so a hold cannot
+// Only a round (cluster/rounds.go) holds any, and it releases all of them. No rule demands responses during a round, so a hold cannot
 // break one.
 package holds
 

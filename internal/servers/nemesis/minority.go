@@ -1,7 +1,7 @@
 package nemesis
 
 // A replicated system must serve while a minority of its servers is out. Other faults end too soon to show that. So the profile
-// minority has one setup for each server, and a last one for the leader. Package setups plays them, and checks the responses.
+// minority has one setup for each server, and a last one for the leader. Package cluster plays them, and checks the responses.
 
 import (
 	"fmt"
@@ -22,6 +22,9 @@ const (
 	PurposeMinorityPower
 	PurposeMinorityCut
 )
+
+// RuleNoFailover is the rule of liveness that these setups check.
+const RuleNoFailover = "no-failover"
 
 // minorityWay is one of these setups.
 type minorityWay struct {

@@ -20,9 +20,9 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/exits"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/programs"
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/servers/setups"
 	"raftsim/internal/servers/workplan"
 )
 
@@ -174,7 +174,7 @@ func addRole(r *clusterfile.Role, t *evidence.Tested) {
 	t.AddPromise(ofTerms, "leads without ${group}", levelOf(r.LogsTerm() && !r.LogsGroup()))
 	t.AddPromise(ofTerms, "leads.with", levelOf(r.LeadsWith != ""))
 	t.AddPromise(evidence.Rules{"SMS/replicas-differ", "LIVE/replica-behind"}, clusterfile.KeyInspect, levelOf(r.Inspection != nil))
-	t.AddPromise(evidence.Rules{"LIVE/" + setups.RuleNoFailover}, "failover = false", -levelOf(r.NoFailover))
+	t.AddPromise(evidence.Rules{"LIVE/" + nemesis.RuleNoFailover}, "failover = false", -levelOf(r.NoFailover))
 	t.AddSearch("leads = false", -levelOf(r.NoLeader))
 	t.AddPromise(evidence.Rules{"LIVE/replica-behind"}, "replicas with leads = false", -levelOf(r.NoLeader))
 	t.AddSearch(clusterfile.KeyFormed, levelOf(r.Formed != clusterfile.Formed{}))

@@ -1,4 +1,4 @@
-package setups
+package cluster
 
 // The setup elect. The comments of nemesis.Steps say what the words of its line do.
 
@@ -42,7 +42,7 @@ func (p *player) elect(s nemesis.Setup) bool {
 	case s.Has(nemesis.Read):
 		hasWorked = p.readAll(leader)
 	}
-	p.behind = cmp.Or(p.cutOff().First(), p.behind)
+	p.behind = cmp.Or(p.partition.side.First(), p.behind)
 	return hasWorked && !p.isCutShort()
 }
 
@@ -54,8 +54,8 @@ func (p *player) heal() {
 
 func (p *player) chooseWinner(s nemesis.Setup, leader sim.ProcID) sim.ProcID {
 	others := p.followers(leader)
-	if s.Has(nemesis.KeepCut) && p.cutOff().Len() < len(others) {
-		others = slices.DeleteFunc(others, p.cutOff().Has)
+	if s.Has(nemesis.KeepCut) && p.partition.side.Len() < len(others) {
+		others = slices.DeleteFunc(others, p.partition.side.Has)
 	}
 	switch {
 	case s.Has(nemesis.Same) && s.Has(nemesis.Restart|nemesis.Reboot):
@@ -97,7 +97,7 @@ func (p *player) endTerm(s nemesis.Setup, leader, chosen sim.ProcID) {
 			p.restart(other, faults.PurposeCrashAt)
 		}
 	}
-	switch mayWinAgain := chosen == leader || !p.cluster.Server(leader).IsUp && !s.Has(nemesis.LoneWrites); {
+	switch mayWinAgain := chosen == leader || !p.Up(leader) && !s.Has(nemesis.LoneWrites); {
 	case !mayWinAgain:
 		p.cut(faults.SideOf(leader))
 	case !s.Has(nemesis.KeepCut):
@@ -107,7 +107,7 @@ func (p *player) endTerm(s nemesis.Setup, leader, chosen sim.ProcID) {
 
 // helpToWin reports whether any server that is not cut off has won.
 func (p *player) helpToWin(s nemesis.Setup, chosen sim.ProcID) bool {
-	return p.helpWithout(s, chosen, p.cutOff(), nil)
+	return p.helpWithout(s, chosen, p.partition.side, nil)
 }
 
 // helpWithout reports whether any server outside a side has won, or isOver has come to hold. That may be nil.
@@ -154,8 +154,8 @@ func (p *player) pauseUntilElectionTimeout(servers []sim.ProcID) {
 		return
 	}
 	for _, server := range servers {
-		p.cluster.Pause(server)
-		defer p.cluster.Resume(server)
+		p.Pause(server)
+		defer p.Resume(server)
 	}
 	p.sleep(2 * p.file.Timeout)
 }
@@ -179,13 +179,13 @@ func (p *player) serve(s nemesis.Setup, leader sim.ProcID) bool {
 		p.heal()
 	}
 	if s.Has(nemesis.CutFollower) {
-		p.cut(p.minority(leader, p.cutOff(), 0))
+		p.cut(p.minority(leader, p.partition.side, 0))
 	}
 	if s.Has(nemesis.ToSnapshot) {
 		return p.writeUntilSnapshot(write)
 	}
 	writes := s.Times
-	if away := p.cutOff(); s.Has(nemesis.SwapFollowers) && away != 0 {
+	if away := p.partition.side; s.Has(nemesis.SwapFollowers) && away != 0 {
 		p.writeSome(write, writes)
 		writes = writesAfterSwap
 		p.cut(p.minority(leader, 0, away))
@@ -193,9 +193,9 @@ func (p *player) serve(s nemesis.Setup, leader sim.ProcID) bool {
 	if s.Has(nemesis.Lag) && p.inject(nemesis.PurposeLag) {
 		length := 2 * p.file.Timeout
 		p.say(leader, "has one connection to each other server that holds its data back for %v", length)
-		p.cluster.KeepWindowOpen(length)
-		p.cluster.Lag(leader, length)
-		defer func(until sim.Time) { p.sleep(until.Sub(p.now())) }(p.now().Add(length + p.file.Timeout/20))
+		p.keepWindowOpen(length)
+		p.node(leader).beginLag(length)
+		defer func(until sim.Time) { p.sleep(until.Sub(p.Now())) }(p.Now().Add(length + p.file.Timeout/20))
 	}
 	p.writeSome(write, writes-1)
 	if s.Has(nemesis.SlowLeader) {
@@ -245,7 +245,7 @@ func (p *player) minority(leader sim.ProcID, side, spared faults.Side) faults.Si
 func (p *player) stall(server sim.ProcID, length time.Duration) {
 	if p.injectAt(server, faults.PurposeStall) {
 		p.say(server, "completes no sync for %v", length)
-		p.cluster.StallDisk(server, length)
+		p.StallDisk(server, length)
 	}
 }
 

@@ -1,4 +1,4 @@
-package setups
+package cluster
 
 // The rounds in which the term changes. The comments of nemesis.Steps say what the words of their lines do.
 

@@ -1,7 +1,9 @@
-package setups
+package cluster
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"raftsim/faults"
@@ -15,9 +17,9 @@ import (
 
 // player plays a series of setups. When the series is cut short, its waits return at once, and it injects no more faults.
 type player struct {
-	*Director
+	*director
 	awaited  func() bool
-	err      error
+	stepErr  error
 	hitBound bool // of the steps
 	group    int  // that it follows; a position in leaders.Tracker.Groups
 
@@ -42,20 +44,20 @@ func (p *player) playSeries() {
 	for len(p.due) > 0 {
 		line := p.due[0]
 		p.due = p.due[1:]
-		p.play(line)
+		p.playLine(line)
 		if line.Key.Purpose() != nemesis.PurposeTakeHolders {
-			p.cluster.Queue(p.nemesis.SetupEnded())
+			p.queue(p.nemesis.SetupEnded())
 			p.sleep(time.Nanosecond)
 		}
 	}
 	p.restoreCalm()
 	p.workload.EndDirection()
 	p.playing = nil
-	p.cluster.KeepWindowOpen(time.Millisecond)
+	p.keepWindowOpen(time.Millisecond)
 	p.majority.Unsettle(0)
 }
 
-func (p *player) play(line sim.Disturbance) {
+func (p *player) playLine(line sim.Disturbance) {
 	if p.isCutShort() {
 		return
 	}
@@ -78,9 +80,9 @@ func (p *player) play(line sim.Disturbance) {
 	}
 	name := p.stage.Vocabulary.Spec(purpose).Name
 	p.begun.Add(name, 1)
-	if isLate := p.cluster.Status().FaultsHaveEnded; isLate && nemesis.IsMinority(purpose) {
-		p.cluster.WithholdVerdict("the window ended before " + name + " had its verdict: add the line formed = yes, with which the window waits for a setup")
-	} else if isLate {
+	if p.faultsEnded && nemesis.IsMinority(purpose) {
+		p.cutOff = cmp.Or(p.cutOff, "the window ended before "+name+" had its verdict: add the line formed = yes, with which the window waits for a setup")
+	} else if p.faultsEnded {
 		p.outlasting = name
 	}
 	p.completed.Add(name, evidence.One(isComplete))
@@ -88,33 +90,32 @@ func (p *player) play(line sim.Disturbance) {
 
 // isCutShort also holds while take-holders waits for its turn.
 func (p *player) isCutShort() bool {
-	status := p.cluster.Status()
-	hasNoTime := status.FaultsHaveEnded || status.IsClosing
+	hasNoTime := p.faultsEnded || p.closing
 	return p.hasEnded() || hasNoTime || len(p.due) > 0
 }
 
 func (p *player) hasEnded() bool {
-	return p.err != nil || p.hitBound || p.stage.Ended()
+	return p.stepErr != nil || p.hitBound || p.stage.Ended()
 }
-
-func (p *player) now() sim.Time { return p.stage.Kernel.Now() }
 
 // wait lets the run go on until something has happened, and reports whether it has. happened may be nil.
 func (p *player) wait(most time.Duration, happened func() bool) bool {
 	p.awaited = happened
 	defer func() { p.awaited = nil }()
 	p.majority.Unsettle(0)
-	p.cluster.ExcuseWork() // it is not the fault of the servers if the clients have asked nothing
-	until := p.now().Add(most)
+	for _, n := range p.nodes {
+		n.worked = 0 // it is not the fault of the servers if the clients have asked nothing
+	}
+	until := p.Now().Add(most)
 	for !p.isCutShort() {
 		if happened != nil && happened() {
 			return true
 		}
-		if p.now() >= until {
+		if p.Now() >= until {
 			break
 		}
-		p.err = p.stage.RunUntil(until)
-		p.hitBound = p.now() < until && !p.stage.Kernel.WasStopped()
+		p.stepErr = p.stage.RunUntil(until)
+		p.hitBound = p.Now() < until && !p.stage.Kernel.WasStopped()
 	}
 	return false
 }
@@ -123,7 +124,7 @@ func (p *player) sleep(length time.Duration) { p.wait(length, nil) }
 
 func (p *player) say(who sim.ProcID, format string, args ...any) {
 	if !p.isCutShort() {
-		p.journal.Note(who, kind.SetupStep, fmt.Sprintf(format, args...), "mark", 1)
+		p.note(who, kind.SetupStep, fmt.Sprintf(format, args...), "mark", 1)
 	}
 }
 
@@ -132,8 +133,9 @@ const longestElection = 12
 
 // settle gives an upgrade and the members some time to get ready. It reports whether the followed group has a leader and followers.
 func (p *player) settle() bool {
-	p.wait(p.recovery, func() bool { return !p.cluster.Status().IsUpgrading && p.workload.Serves() })
-	p.wait(longestElection*p.file.Timeout, func() bool { return p.leader() != 0 && !p.cluster.HasLateServer() })
+	p.wait(p.recovery(), func() bool { return !p.rolling.active && p.workload.Serves() })
+	isLate := func(n *node) bool { return !n.retired && n.isLate() }
+	p.wait(longestElection*p.file.Timeout, func() bool { return p.leader() != 0 && !slices.ContainsFunc(p.servers(), isLate) })
 	if p.former == 0 { // a client that waits for a leader which is then cut off would be lost for the series
 		p.wait(p.file.Timeout, p.workload.IsIdle)
 	}
@@ -156,9 +158,6 @@ func (p *player) elected(away faults.Side) func() bool {
 	before := p.followed().Elections
 	return func() bool { return p.followed().Elections > before && !away.Has(p.leader()) }
 }
-
-// cutOff returns the side of the partition.
-func (p *player) cutOff() faults.Side { return p.cluster.Status().Partition }
 
 func (p *player) voters() faults.Side { return p.leaders.VotersWith(p.leader()) }
 
@@ -215,24 +214,24 @@ func (p *player) injectAt(server sim.ProcID, purpose sim.Purpose) bool {
 // cut replaces the partition. The empty side heals it.
 func (p *player) cut(side faults.Side) {
 	switch {
-	case side == p.cutOff():
+	case side == p.partition.side:
 	case side == 0:
 		p.say(0, "the partition heals")
-		p.cluster.Partition(0)
+		p.cutOffSide(0)
 	case p.inject(nemesis.PurposeRepartition):
 		p.say(0, "the partition now cuts off %v from the other servers", side)
-		p.cluster.Partition(side)
+		p.cutOffSide(side)
 	}
 }
 
 // restart kills a server or takes its power, if the key max_down allows that. The server is back at once.
 func (p *player) restart(server sim.ProcID, purpose sim.Purpose) {
 	switch {
-	case !p.cluster.Server(server).IsUp || !p.cluster.MayStop(server) || !p.injectAt(server, purpose):
+	case !p.Up(server) || !p.MayStop(server) || !p.injectAt(server, purpose):
 	case purpose == faults.PurposePowerAt:
-		p.cluster.PowerLoss(server, time.Millisecond)
+		p.PowerLoss(server, time.Millisecond)
 	default:
-		p.cluster.Crash(server, time.Millisecond)
+		p.Crash(server, time.Millisecond)
 	}
 }
 
@@ -246,9 +245,9 @@ func (p *player) setRate(server sim.ProcID, rate int64) {
 	}
 	p.rates[server] = rate
 	if p.choosesWinner {
-		p.cluster.SteerClock(server, rate)
+		p.node(server).steerClock(rate)
 	} else {
-		p.cluster.SetClockRate(server, rate)
+		p.SetClockRate(server, rate)
 	}
 }
 

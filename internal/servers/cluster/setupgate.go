@@ -1,4 +1,4 @@
-package setups
+package cluster
 
 import (
 	"raftsim/faults"
@@ -42,7 +42,7 @@ func (p *player) setGate(g gate) {
 		g = gate{}
 	}
 	for _, ev := range p.gate.kept {
-		ev.At = p.now()
+		ev.At = p.Now()
 		p.stage.Kernel.Schedule(ev)
 	}
 	p.gate = g

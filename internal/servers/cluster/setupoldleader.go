@@ -1,4 +1,4 @@
-package setups
+package cluster
 
 // The setup ask-old-leader. It only delays packets, which a network may do for any time. So without the words suspend and clocks,
 // a correct lease has expired when the old leader gets the read.
@@ -52,7 +52,7 @@ func (p *player) askOldLeader(s nemesis.Setup) bool {
 	}
 	isElected := p.wait(longestElection*p.file.Timeout, hasSuccessor)
 	p.restoreCalm()
-	p.hold.electedAt = p.now()
+	p.hold.electedAt = p.Now()
 	write.Server = p.leader()
 	if !isElected || !p.ask(write) {
 		goOn()
@@ -82,9 +82,9 @@ func (p *player) askOldLeader(s nemesis.Setup) bool {
 func (p *player) awaitConfirmation(s nemesis.Setup, leader, follower sim.ProcID, hasSuccessor func() bool) {
 	if s.Has(nemesis.DeafFollower) && p.inject(nemesis.PurposeRepartition) {
 		p.say(follower, "gets nothing from the leader %s for a while", stage.NameOf(leader))
-		p.cluster.Block(leader, follower)
+		p.Block(leader, follower)
 		isElected := p.wait(3*p.file.Timeout, hasSuccessor)
-		p.cluster.Unblock(leader, follower)
+		p.Unblock(leader, follower)
 		if isElected {
 			return
 		}
@@ -104,15 +104,15 @@ func (p *player) awaitConfirmation(s nemesis.Setup, leader, follower sim.ProcID,
 // stopLeader returns the function that lets the server go on.
 func (p *player) stopLeader(server sim.ProcID, s nemesis.Setup) (goOn func()) {
 	p.say(server, "gets the packets of the other servers only later")
-	p.hold = hold{server: server, since: p.now()}
+	p.hold = hold{server: server, since: p.Now()}
 	switch {
 	case s.Has(nemesis.Pause) && p.injectAt(server, faults.PurposePause):
-		p.cluster.Pause(server)
-		return func() { p.cluster.Resume(server) }
+		p.Pause(server)
+		return func() { p.Resume(server) }
 	case s.Has(nemesis.Suspend) && p.injectAt(server, faults.PurposeSuspend):
 		p.say(server, "is suspended, and its clocks stand still")
-		p.cluster.Suspend(server)
-		return func() { p.cluster.Wake(server) }
+		p.Suspend(server)
+		return func() { p.Wake(server) }
 	}
 	p.hold.bothWays = p.inject(nemesis.PurposeLag)
 	return func() {}
@@ -139,7 +139,7 @@ func (p *player) keepsInHold(to sim.ProcID, ev sim.Event) bool {
 // deliverKept lets the packets arrive again, in their order. Those that still must not pass are kept again.
 func (p *player) deliverKept() {
 	for _, ev := range p.hold.kept {
-		ev.At = p.now()
+		ev.At = p.Now()
 		p.stage.Kernel.Schedule(ev)
 	}
 	p.hold.kept = nil

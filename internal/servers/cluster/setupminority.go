@@ -1,4 +1,4 @@
-package setups
+package cluster
 
 // The setups minority-kill, minority-power and minority-cut, and their rule: while a minority of a kind is out, and all other
 // servers work, a read and a write must get a response within the key recovery.
@@ -23,9 +23,6 @@ import (
 	"raftsim/sim"
 )
 
-// RuleNoFailover is the rule of liveness that these setups check.
-const RuleNoFailover = "no-failover"
-
 // minorities is the state of these setups in a series.
 type minorities struct {
 	hasRested bool // the cluster has had its whole recovery
@@ -45,7 +42,7 @@ type outage struct {
 func (p *player) takeMinorityOut(line sim.Disturbance) bool {
 	first, fault := nemesis.FirstOfMinority(line.Value), nemesis.FaultOfMinority(line.Key.Purpose())
 	for p.awaitWholeCluster() {
-		leader, began := p.cluster.Leader(), p.now()
+		leader, began := p.Leader(), p.Now()
 		o := p.beginOutage(cmp.Or(first, leader), fault)
 		if o.side == 0 {
 			return false
@@ -57,12 +54,12 @@ func (p *player) takeMinorityOut(line sim.Disturbance) bool {
 		p.endOutage(o)
 		if o.missed == nil || p.minorities.hasRested {
 			const leastTimeouts = 2
-			p.sleep(max(leastTimeouts*p.file.Timeout, min(p.now().Sub(began), p.recovery))) // retries have slowed down meanwhile
+			p.sleep(max(leastTimeouts*p.file.Timeout, min(p.Now().Sub(began), p.recovery()))) // retries have slowed down meanwhile
 			return o.served || o.missed != nil
 		}
-		p.say(0, "the cluster gets %v to settle, and then another try", p.recovery)
+		p.say(0, "the cluster gets %v to settle, and then another try", p.recovery())
 		p.minorities.hasRested = true
-		p.sleep(p.recovery)
+		p.sleep(p.recovery())
 		if o.side.Has(leader) {
 			first = 0
 		}
@@ -81,12 +78,22 @@ func (p *player) awaitWholeCluster() bool {
 		return false
 	}
 	p.restoreCalm()
-	isWhole := func() bool { return !p.cluster.Status().IsUpgrading && p.workload.Serves() && p.worksWithout(0) }
-	if !p.wait(p.recovery, isWhole) && !p.isCutShort() {
-		p.cluster.PresumeReady()
+	isWhole := func() bool { return !p.rolling.active && p.workload.Serves() && p.worksWithout(0) }
+	if !p.wait(p.recovery(), isWhole) && !p.isCutShort() {
+		p.presumeReady()
 	}
 	p.minorities.isOver = !isWhole() || p.firstUnanswered(0) != nil
 	return !p.minorities.isOver
+}
+
+// presumeReady is for servers that write the line of the key ready only at their first start. They have had all the time for it.
+func (p *player) presumeReady() {
+	for _, n := range p.servers() {
+		if n.lacksOnlyLine() {
+			n.life.logReady = true
+			n.checkReady()
+		}
+	}
 }
 
 // worksWithout reports whether all servers outside a side are ready, reach each other, and have no excuse.
@@ -95,14 +102,10 @@ func (p *player) worksWithout(side faults.Side) bool {
 	return hindered == 0 && !p.majority.HasLastingExcuse()
 }
 
-func (d *Director) roleOf(server sim.ProcID) *clusterfile.Role {
-	return d.file.RoleOf(server, d.config.Servers)
-}
-
 // beginOutage takes a server out, and as many of the next ones as its kind can do without.
 func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
 	o := outage{fault: fault}
-	if first == 0 || !p.roleOf(first).OwesFailover(p.file.Lineup(p.config.Servers)) {
+	if first == 0 || !p.node(first).role.OwesFailover(p.file.Lineup(p.config.Servers)) {
 		return o
 	}
 	voters := p.leaders.VotersWith(first)
@@ -111,7 +114,7 @@ func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
 		most = min(most, 1)
 	}
 	for _, server := range append([]sim.ProcID{first}, p.after(first, voters&^faults.SideOf(first))...)[:most] {
-		if !p.roleOf(server).NoFailover && !p.cluster.Server(server).IsSpared && !p.nemesis.Excepts(server, fault) {
+		if !p.node(server).role.NoFailover && !p.node(server).isSpared() && !p.nemesis.Excepts(server, fault) {
 			o.side |= faults.SideOf(server)
 		}
 	}
@@ -121,7 +124,7 @@ func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
 	}
 	for _, server := range p.after(0, o.side) {
 		p.restart(server, fault)
-		p.cluster.Server(server).CancelRestart()
+		p.node(server).CancelRestart()
 	}
 	return o
 }
@@ -129,23 +132,22 @@ func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
 func (p *player) endOutage(o outage) {
 	p.cut(0)
 	for _, server := range p.after(0, o.side) {
-		if s := p.cluster.Server(server); !s.IsUp && !s.GivenUp() && !p.cluster.Status().FaultsHaveEnded {
-			s.ScheduleRestart(0)
+		if n := p.node(server); !n.up() && !n.GivenUp() && !p.faultsEnded {
+			n.ScheduleRestart(0)
 		}
 	}
 }
 
 // demandService gives no verdict if another fault comes in between, or if the clients do not make the requests.
 func (p *player) demandService(o *outage) {
-	before := p.cluster.Status()
+	lastFault, restarts := p.striking, p.counts.Restarts
 	unanswered := p.firstUnanswered(o.side)
 	if unanswered == nil && !p.minorities.hasLasted {
 		p.writeDuringRecovery(o.side)
 		unanswered = p.firstUnanswered(o.side)
 		p.minorities.hasLasted = unanswered == nil
 	}
-	after := p.cluster.Status()
-	isUndisturbed := after.LastFault == before.LastFault && after.Restarts == before.Restarts && p.worksWithout(o.side)
+	isUndisturbed := p.striking == lastFault && p.counts.Restarts == restarts && p.worksWithout(o.side)
 	switch {
 	case unanswered == nil:
 		o.served = true
@@ -160,7 +162,7 @@ func (p *player) writeDuringRecovery(out faults.Side) {
 	const writes = 10
 	servers := p.askedOutside(out)
 	for i := range writes {
-		p.sleep(p.recovery / writes)
+		p.sleep(p.recovery() / writes)
 		p.send(workload.Request{IsWrite: true, Server: servers[i%len(servers)]})
 	}
 }
@@ -169,10 +171,10 @@ func (p *player) writeDuringRecovery(out faults.Side) {
 // response. It gives up only when a request that began after the recovery has failed at each server.
 func (p *player) firstUnanswered(out faults.Side) *workload.Request {
 	servers := p.askedOutside(out)
-	deadline, late := p.now().Add(p.recovery), 0
+	deadline, late := p.Now().Add(p.recovery()), 0
 	r, failures := workload.Request{}, 0
 	for len(servers) > 0 {
-		if p.now() >= deadline {
+		if p.Now() >= deadline {
 			late++
 		}
 		r.Server = servers[failures%len(servers)]
@@ -197,7 +199,7 @@ func (p *player) firstUnanswered(out faults.Side) *workload.Request {
 func (p *player) askedOutside(side faults.Side) []sim.ProcID {
 	var asked faults.Side
 	for i := range p.config.Plan.Clients {
-		asked |= faults.SideOf(p.cluster.Asked(stage.ClientBase + sim.ProcID(i+1))...)
+		asked |= faults.SideOf(p.asked(stage.ClientBase + sim.ProcID(i+1))...)
 	}
 	return p.after(0, asked&^side)
 }
@@ -208,18 +210,19 @@ func (p *player) findNoFailover(o outage) {
 	if o.fault == nemesis.PurposeRepartition {
 		how = "cut off"
 	}
-	v := checker.Violation{Property: checker.Liveness, Rule: RuleNoFailover, Against: o.missed.Evidence()}
+	v := checker.Violation{Property: checker.Liveness, Rule: nemesis.RuleNoFailover, Against: o.missed.Evidence()}
 	v.Parts.Advice = fmt.Sprintf(". If your system has no failover by design, add %s = false to [[server]] in %s", clusterfile.KeyFailover, p.file.Name())
 	if o.side.Len() > 1 {
 		v.Parts.Advice += ". If it keeps fewer copies of a key than it has servers, set max_down under [faults] instead"
 	}
 	v.Detail = fmt.Sprintf("with only %v %s, the other servers gave no response to %s for %v. The last error was %.200q%s",
-		o.side, how, o.missed.Name(), p.recovery, o.missed.Reason(), v.Parts.Advice)
-	p.cluster.ReportStandstill(v)
+		o.side, how, o.missed.Name(), p.recovery(), o.missed.Reason(), v.Parts.Advice)
+	p.noteStandstill()
+	p.add(v)
 }
 
 // addMinorityNeed says whether a run with faults has checked that rule, and why none can.
-func (d *Director) addMinorityNeed(c *evidence.Counts) {
+func (d *director) addMinorityNeed(c *evidence.Counts) {
 	if !slices.ContainsFunc(d.stage.Servers, d.leaders.HasSpare) {
 		return
 	}

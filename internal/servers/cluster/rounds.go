@@ -1,4 +1,4 @@
-package setups
+package cluster
 
 // The rounds of the profile races. Each begins a phase in which package holds catches goroutines of one server, the victim. It then changes
 // the state of that server, and releases them before anything can repair what they do. At last a leader shows the harm to the clients.
@@ -29,8 +29,8 @@ func (p *player) playRound(line sim.Disturbance) (isComplete bool) {
 	if !p.settle() {
 		return false
 	}
-	p.sleep(p.delayOfRound(number))
-	p.holds.BeginRound(slices.DeleteFunc(p.nemesis.HoldsOf(number), p.dropsHold))
+	p.sleep(p.trial.Holds.DelayOf(number))
+	p.holds.BeginRound(slices.DeleteFunc(p.nemesis.HoldsOf(number), p.trial.Holds.Drops))
 	r.calmDown(p.leader())
 	switch line.Key.Purpose() {
 	case nemesis.PurposeRaceTerm:
@@ -211,8 +211,8 @@ func (r round) help(chosen, away sim.ProcID) bool {
 
 // helpAnyOf is help for a server whose log may be too old. Then another one takes its turn.
 func (r round) helpAnyOf(chosen, away sim.ProcID) bool {
-	isElected, until := r.elected(faults.SideOf(away)), r.now().Add(2*r.timeout)
-	r.helpWithout(r.Setup, chosen, faults.SideOf(away), func() bool { return r.now() >= until })
+	isElected, until := r.elected(faults.SideOf(away)), r.Now().Add(2*r.timeout)
+	r.helpWithout(r.Setup, chosen, faults.SideOf(away), func() bool { return r.Now() >= until })
 	if !isElected() {
 		return r.help(r.third(chosen, away), away)
 	}
@@ -229,7 +229,7 @@ func (r round) show(victim, away sim.ProcID) bool {
 	r.isolate(away)
 	if r.Has(nemesis.Restart) {
 		r.restart(victim, faults.PurposeCrashAt)
-		r.wait(r.recovery, func() bool { return r.cluster.Server(victim).IsReady })
+		r.wait(r.recovery(), func() bool { return r.Ready(victim) })
 	}
 	r.endCut()
 	return r.help(victim, away) && r.readAll(r.leader())
@@ -237,9 +237,9 @@ func (r round) show(victim, away sim.ProcID) bool {
 
 // endCut heals the partition. Without the word reset, TCP then brings the servers all that they have missed.
 func (r round) endCut() {
-	for _, server := range r.after(0, r.cutOff()) {
+	for _, server := range r.after(0, r.partition.side) {
 		if r.Has(nemesis.Reset) && r.injectAt(server, nemesis.PurposeReset) {
-			r.cluster.ResetPeers(server)
+			r.node(server).reset(nemesis.ResetServers)
 		}
 	}
 	r.cut(0)
@@ -301,16 +301,15 @@ func (r round) shutDown() bool {
 	victim := r.victim()
 	r.setRate(victim, 0)
 	r.work(victim)
-	if !r.cluster.Server(victim).IsUp || !r.cluster.MayStop(victim) || !r.injectAt(victim, nemesis.PurposeTermAt) {
+	if !r.Up(victim) || !r.MayStop(victim) || !r.injectAt(victim, nemesis.PurposeTermAt) {
 		return false
 	}
-	starts := r.cluster.Server(victim).Starts
-	hasExited := func() bool {
-		s := r.cluster.Server(victim)
-		return !s.IsUp || s.Starts != starts
-	}
+	n := r.node(victim)
+	lives := n.lives
+	hasExited := func() bool { return !n.up() || n.lives != lives }
 	r.beginPhase(victim, nemesis.Stopping)
-	grace := r.cluster.Terminate(victim, time.Millisecond)
+	n.terminate(time.Millisecond)
+	n.setAlarm()
 	r.wait(time.Duration(r.Times)*r.moment(), hasExited)
 	if r.holds.HasCaught() { // the rest of the server works on
 		r.offer(r.writeOf(1))
@@ -318,7 +317,7 @@ func (r round) shutDown() bool {
 	}
 	r.holds.EndPhase()
 	r.goOn()
-	r.wait(grace, hasExited)
-	r.wait(r.recovery, func() bool { return r.cluster.Server(victim).IsReady })
+	r.wait(grace(r.file), hasExited)
+	r.wait(r.recovery(), func() bool { return r.Ready(victim) })
 	return victim != r.leader() || r.help(r.follower(), 0)
 }
