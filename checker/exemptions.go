@@ -106,7 +106,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptLostVotes:        {"lost-votes", "two leaders in a term, for the rest of the run", "a server got an empty disk or read corrupted data, so it may vote twice"},
 	ExemptNoInspections:    {"no-inspections", "equal replicas", "the seed file lacks the line inspections = yes"},
 	ExemptQuietRecovery:    {"quiet-recovery", "a panic that a server has recovered", "its log does not report a panic, and correct code can recover on purpose"},
-	ExemptOtherGodebug:     {"other-godebug", "the release with its own GODEBUG defaults", "the seed file lacks the option run.revision = 1"},
+	ExemptOtherGodebug:     {"other-godebug", "the release with its own GODEBUG defaults", "the case has the option run.outer_godebug"},
 	ExemptTiming:           {"allow-timing", "a failed assertion of a Go test", "delays outlasted its sleep or timeout, and --allow-timing permits that"},
 	ExemptLeaseClocks:      {"lease-clocks", "the end of some leases", "a lease may be shorter by as much as the clocks of the servers gained or differed during it"},
 	ExemptUnusedSnapshots:  {"unused-snapshots", "some snapshot code", "cluster.toml has it in unused under [snapshots]"},

@@ -27,6 +27,6 @@ missing = [404]
 `,
 	})
 	command(t, cli.ExitViolation, "run calm --save new.seed", "own: true")
-	command(t, cli.ExitViolation, "run calm --set run.revision=0 --save old.seed", "own: false", "(other-godebug)")
+	command(t, cli.ExitViolation, "run calm --set run.outer_godebug=true --save old.seed", "own: false", "(other-godebug)")
 	command(t, cli.ExitViolation, "replay old.seed new.seed", "old.seed: reproduced", "new.seed: reproduced", "own: false", "own: true")
 }

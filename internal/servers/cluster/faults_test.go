@@ -70,7 +70,7 @@ func TestScheduleDrawsTheClock(t *testing.T) {
 		t.Errorf("with both schedules, %s", a)
 	}
 	if a, b := timeWith(one), timeWith(other); a != b {
-		t.Errorf("an older case must keep its clock: %q, and %q", a, b)
+		t.Errorf("with run.fixed_clock, both schedules must have one clock: %q, and %q", a, b)
 	}
 }
 
