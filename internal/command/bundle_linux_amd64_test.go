@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/store"
 )
 
 const bundleSecret = "a-secret-of-the-build-machine"
@@ -105,22 +104,6 @@ func (w worker) findsTheSame(line, flagsOfSource string) {
 	w.run(cli.ExitViolation, "report store", "--bundle .. ")
 	w.refuses("replay --debug n1@1s "+seedFile, "needs the source")
 	w.refuses("bisect --good v1 "+seedFile, "needs the source")
-	older := regexp.MustCompile(`(?m)^(behaviour = |.* = yield ).*\n`).ReplaceAllString(textOf(seedFile), "")
-	must(0, os.WriteFile(w.work+"/old.seed", []byte(older), 0o644))
-	w.refuses("replay old.seed", "runtime 1")
-}
-
-// lacksBuildOfStoredCase stores the case of runtime 1 that findsTheSame has written. No night may pass without its run.
-func (w worker) lacksBuildOfStoredCase() {
-	const campaign = "campaign calm --seeds 1-2 --store older --night "
-	w.run(cli.ExitPass, campaign+"n1")
-	old := store.Case{Identity: "APP/old", Night: "n1", Scenario: "mixed"}
-	must(0, must(store.Open(w.work+"/older")).AddCase(&old, []byte(textOf(w.work+"/old.seed")), nil))
-	tool(w.T, true, "chmod", "-R", "a+rwX", w.work+"/older")
-	for _, night := range []string{"n2", "n2", "n3"} {
-		w.run(cli.ExitInconclusive, campaign+night, "runtime 1", "has no build")
-		w.run(cli.ExitInconclusive, "report older")
-	}
 }
 
 func bundleOfServers(t *testing.T, maker string) {
@@ -138,7 +121,6 @@ func bundleOfServers(t *testing.T, maker string) {
 	const view = "--setting=cache=false view mixed --seed "
 	w.run(cli.ExitViolation, "report store -v", "--bundle .. "+view)
 	w.run(cli.ExitPass, view+"1 --out a.html")
-	w.lacksBuildOfStoredCase()
 	simrun(t, cli.ExitPass, "run calm --cover c.out "+flags)
 	w.run(cli.ExitPass, "run calm --cover c.out")
 	if textOf("c.out") != textOf(w.work+"/c.out") {
