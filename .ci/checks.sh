@@ -1,7 +1,7 @@
 # The finite checks that take too long for .ci/run. Each is in one of two lists. .ci/prerelease makes the first on the commit itself.
 # The night makes the second in pieces of about 20 minutes: a whole stage, or each NAME/PART that the function parts_NAME prints.
 
-commit_checks=(pages hashicorp findings wasm cross release gotools cifiles)
+commit_checks=(pages findings wasm cross release gotools cifiles)
 night_checks=(test command manual promises grid kill ext4 race 32bit arm64 servers packages children scripts fixes bench slurm gitlab kubernetes)
 test_limit=2h # of each package
 seeds=${RAFTSIM_DIGEST_SEEDS:-1000}
@@ -58,7 +58,6 @@ stage_release() {
 		"$program" --version
 		return 1
 	}
-	"$program-hosted" --version | grep "v0.0.1"
 	ls "$unpacked/scenarios/hosted/examples/etcd/cluster.toml"
 	go -C "$unpacked" test -count=1 ./internal/dev/pagetest -run '^TestLinksOfTheRepository$'
 	has_native "real servers with the archive" || return 0
@@ -67,9 +66,6 @@ stage_release() {
 	"$program" init cluster
 	"$program" --cluster . campaign mixed --seeds 1-3
 }
-
-# stage_hashicorp has the short tests of the one module that .ci/run leaves out.
-stage_hashicorp() { (cd scenarios/hosted/hashicorp && full_tests ./...); }
 
 # stage_full runs the short forms of all tests. It is in no list, because other stages run each of them.
 stage_full() {
@@ -82,15 +78,15 @@ stage_full() {
 # A package belongs to the last of these folders that holds it, and otherwise to the part "others".
 parts_test() {
 	printf '%s\n' others checker raft sim internal/engine internal/servers internal/dev scenarios \
-		internal/tools/{mutants,mutants/auto} scenarios/hosted/hashicorp
+		internal/tools/{mutants,mutants/auto}
 }
 
 # stage_test PART runs the long forms of the tests, except those of the three packages that the next stages have.
-# Below scenarios/hosted, only the module hashicorp has long forms.
+# The module simclient has no long forms.
 stage_test() {
 	install_c_tools
 	has_browser || true
-	modules=($(printf '%s\n' "${modules[@]}" | grep -vxE 'scenarios/hosted(/simclient)?'))
+	modules=($(printf '%s\n' "${modules[@]}" | grep -vxF scenarios/hosted/simclient))
 	in_modules go list -find -f '{{.Dir}}' ./... >"$work/folders"
 	folders_of_part "$1" <"$work/folders" | on_each_core test_package
 }

@@ -25,13 +25,12 @@ build_released_programs() (
 	copy_etcd_adapter "$work/etcdraft"
 	cp -R internal/command/start/sim/{client,server,go.mod.txt} "$work/starter"
 	for file in $(find "$work/starter" -name '*.txt'); do mv "$file" "${file%.txt}"; done
-	cp -R testdata/library scenarios/hosted/hashicorp/node "$work"
+	cp -R testdata/library "$work"
 	cp "$today"/scenarios/hosted/examples/hashicorp/go.{mod,sum} "$work/library"
-	cp "$today"/scenarios/hosted/hashicorp/go.{mod,sum} "$work/node"
 	cp -R docs/counter scenarios/hosted/examples "$work"
 
-	for folder in "$work"/{linked,library,node}; do go -C "$folder" mod edit -module raftsim/released; done
-	for folder in "$work"/{linked,starter,library,node,counter}; do
+	for folder in "$work"/{linked,library}; do go -C "$folder" mod edit -module raftsim/released; done
+	for folder in "$work"/{linked,starter,library,counter}; do
 		use_modules_of "$today" "$folder"
 		go -C "$folder" vet -mod=mod ./...
 	done
@@ -88,7 +87,5 @@ copy_blocking_adapter() {
 
 # use_modules_of REPOSITORY FOLDER lets the module of a folder import raftsim from a repository.
 use_modules_of() {
-	local flags=(-replace "raftsim=$1") module
-	for module in scenarios/hosted{,/simclient,/hashicorp}; do flags+=(-replace "raftsim/$module=$1/$module"); done
-	go -C "$2" mod edit "${flags[@]}"
+	go -C "$2" mod edit -replace "raftsim=$1" -replace "raftsim/scenarios/hosted/simclient=$1/scenarios/hosted/simclient"
 }

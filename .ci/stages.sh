@@ -14,7 +14,7 @@ trap 'rm -rf "$common"' EXIT
 last_release=2ea5a254
 
 # The folders of the modules that have packages. Each has the path raftsim/FOLDER, except the example docs/counter.
-modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted scenarios/hosted/hashicorp scenarios/hosted/simclient internal/command/cifiles/nights docs/counter)
+modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted/simclient internal/command/cifiles/nights docs/counter)
 examples=($(dirname scenarios/hosted/examples/*/go.mod)) # modules whose servers take minutes to build; .ci/run does not start those
 
 # The help of a script is the comment at its top.
@@ -294,9 +294,9 @@ with_race_detector() {
 	same_digests "$1" "$work/simrun-race"
 }
 
-# in_webassembly SEEDS compares digests. It runs the program with wazero, which scenarios/hosted requires and Go builds on every machine.
+# in_webassembly SEEDS compares digests. It runs the program with wazero, which Go builds on every machine.
 in_webassembly() {
-	go build -C scenarios/hosted -o "$work/" github.com/tetratelabs/wazero/cmd/wazero
+	GOBIN=$work go install github.com/tetratelabs/wazero/cmd/wazero@v1.12.0
 	GOOS=wasip1 GOARCH=wasm build simrun-wasi
 	mkdir "$work/wasi-files"
 	same_digests "$1" "$work/wazero" run -mount="$work/wasi-files:/" "$work/simrun-wasi"

@@ -38,10 +38,6 @@ const (
 	ExemptUndecodedDisks
 	ExemptSelectedJudges
 	ExemptExitOnFullDisk
-	ExemptHungServer
-	ExemptNoElected
-	ExemptNoApplied
-	ExemptNoRestored
 	ExemptNoAnswerInFaults
 	ExemptExitOnDiskError
 	ExemptDamagedServer
@@ -90,10 +86,6 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptUndecodedDisks:   {"undecoded-disks", "the bytes on disks", "run.decode_disks is off"},
 	ExemptSelectedJudges:   {"selected-judges", "some rules", "the caller of the run selected checkers with RunOptions.Watch"},
 	ExemptExitOnFullDisk:   {"exit-on-full-disk", "an exit of the program", "its disk had just refused a write"},
-	ExemptHungServer:       {"hung-server", "the progress of one server", "its disk hangs until the end"},
-	ExemptNoElected:        {"no-elected", "two leaders in a term", "the program never called guest.Elected"},
-	ExemptNoApplied:        {"no-applied", "the entries that servers apply", "the program never called guest.Applied"},
-	ExemptNoRestored:       {"no-restored", "entries that a server leaves out", "the program never called guest.Restored"},
 	ExemptNoAnswerInFaults: {"no-answer-in-faults", "responses during the faults", "the first response came after they had ended"},
 	ExemptExitOnDiskError:  {"exit-on-disk-error", "an exit of the program", "its disk had just failed a sync or a read"},
 	ExemptDamagedServer:    {"damaged-server", "the exits and the progress of one server", "it has read corrupted data from its disk"},

@@ -112,7 +112,7 @@ func TestRunsNameTheirExemptions(t *testing.T) {
 }
 
 // TestRunsEndAtAViolation uses selected-judges, and package world uses waits-for-disk, lost-reads and
-// changing-options. The module scenarios/hosted tests the exemptions of its judges.
+// changing-options. The later exemptions are those of real servers and Go tests.
 func TestEachExemptionOfRaftHasARun(t *testing.T) {
 	named := []string{"waits-for-disk", "selected-judges", "lost-reads", "changing-options"}
 	for _, tc := range exemptRuns {

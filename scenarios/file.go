@@ -352,7 +352,7 @@ func (p *fileParser) parseCase(cat *Catalogue) (*Case, error) {
 			return nil, p.fail(p.lineOf(sectionCase, "base"), "%v", err)
 		}
 	}
-	if err := p.checkEngine(cat, c.Options.Workload.Application); err != nil {
+	if err := p.checkEngine(cat, c); err != nil {
 		return nil, err
 	}
 	scenario, err := cat.Lookup(c.Scenario)

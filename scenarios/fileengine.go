@@ -4,42 +4,46 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/past/webassembly"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/run/tomlfile"
 )
 
-// engineOf returns what runs with a value of workload.application, and the command for its files. They are ""
-// for a system that is compiled into the command.
-func engineOf(application string) (servers, command string) {
-	switch application {
-	case seedflags.RealServers:
-		return "the real servers of a cluster.toml", "simrun --cluster cluster.toml"
-	case seedflags.GoTest:
-		return "the Go tests of a package", "simrun"
-	case "hosted":
-		return "a WebAssembly program", "simrun-hosted --program FOLDER"
-	}
-	return "", ""
-}
-
 // checkEngine refuses a file that is for another command, and names that command.
-func (p *fileParser) checkEngine(cat *Catalogue, application string) error {
+func (p *fileParser) checkEngine(cat *Catalogue, c *Case) error {
+	application := c.Options.Workload.Application
 	runs := func(list []Scenario) bool {
 		return slices.ContainsFunc(list, func(s Scenario) bool { return s.replicated() == application })
 	}
-	servers, command := engineOf(application)
-	hosted, _ := engineOf(cat.scenarios[0].replicated())
+	own := cat.scenarios[0].replicated()
+	hasPrograms := own == seedflags.RealServers || own == seedflags.GoTest
 	line := p.lineOf(sectionCase, "workload.application")
 	switch {
 	case runs(cat.scenarios):
-	case application == seedflags.RealServers, application == seedflags.GoTest:
-		return &seedflags.NeedsCluster{Err: p.fail(line, "the file is for %s: use %s", servers, command)}
-	case servers != "":
-		return p.fail(line, "the file is for %s: use %s", servers, command)
-	case hosted != "" && runs(Builtin()) && tomlfile.KeysOf(p.text[sectionCase]).Lines("workload.application", tomlfile.Value) != nil:
+	case application == seedflags.RealServers:
+		return &seedflags.NeedsCluster{Err: p.fail(line, "the file is for the real servers of a cluster.toml: use simrun --cluster cluster.toml")}
+	case application == seedflags.GoTest:
+		return &seedflags.NeedsCluster{Err: p.fail(line, "the file is for the Go tests of a package: use simrun")}
+	case application == webassembly.Application:
+		return p.readWebAssembly(c)
+	case hasPrograms && runs(Builtin()) && tomlfile.KeysOf(p.text[sectionCase]).Lines("workload.application", tomlfile.Value) != nil:
 		return p.fail(line, "the file is for the built-in application %q: use simrun without --cluster", application)
 	}
 	return nil
+}
+
+// readWebAssembly returns a *webassembly.SeedFile, unless the file is corrupted.
+func (p *fileParser) readWebAssembly(c *Case) error {
+	f := &webassembly.SeedFile{Err: p.fail(0, "%s", webassembly.Problem), Text: printableLines(p.whole), Scenario: c.Scenario, Seed: FormatSeed(c.Seed)}
+	if _, expects := p.text[sectionExpect]; !expects {
+		return f
+	}
+	e, err := p.parseExpect()
+	if err != nil {
+		return err
+	}
+	f.Verdict, f.Signature, f.Identity, f.Digest = e.Verdict.String(), e.Signature, e.Identity, FormatDigest(e.Digest)
+	return f
 }
 
 // FormatSeedFile is like SeedFile.Format, but leaves out the options that the system of the case does not use.

@@ -31,6 +31,7 @@ type fileParser struct {
 	kind  string            // "seed file"
 	needs []string          // required sections
 	may   []string          // optional sections
+	whole string            // the text of the file
 	human string            // the text before the first section
 	text  map[string]string // by section
 	first map[string]int    // line of the section's first line
@@ -90,7 +91,7 @@ func (p *fileParser) read(data []byte) error {
 		at = next
 	}
 	end(len(text))
-	p.last = current
+	p.whole, p.last = text, current
 	for _, name := range p.needs {
 		if _, ok := p.text[name]; !ok {
 			return p.missing(text, name)

@@ -89,7 +89,7 @@ func packPackage(s *gotest.System, w *bundle.Writer, notices io.Writer) (packedP
 	folder, _ := filepath.Rel(here, s.Package.Path)
 	var notes strings.Builder
 	both := io.MultiWriter(&notes, notices)
-	files, err := nativeFilesOf(s.Package, s.Flags, both)
+	files, err := filesOf(s.Package, s.Flags, both)
 	p := packedPackage{Name: s.Package.Name, Folder: folder, Race: s.Flags.Race, LeftOut: len(files.leftOut), Notes: notes.String()}
 	if err != nil || !files.hasTests {
 		return p, err

@@ -1,5 +1,5 @@
 // Package command adds real servers to the command line of package cli: the flag --cluster and its companions, init cluster,
-// and test. simrun consists of it. simrun-hosted has WebAssembly in their place (wasm.go).
+// and test. simrun consists of it.
 //
 // It is a source of package subject: after parsing, cli asks it what the command tests. Programs are compiled only when runs
 // follow. The folder start has a copy of package simclient, which the tests renew with -rewrite.
@@ -34,7 +34,7 @@ func MainWithoutSeedFiles(args []string, stdout, stderr io.Writer) int {
 	return mainWith(s, args, stdout, stderr)
 }
 
-func mainWith(s subject.Source, args []string, stdout, stderr io.Writer) int {
+func mainWith(s *source, args []string, stdout, stderr io.Writer) int {
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	if err != nil {
 		fmt.Fprintln(stderr, "simrun:", err)

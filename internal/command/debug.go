@@ -92,7 +92,7 @@ func (d *debugging) prepareTests(cmd *cobra.Command, system *gotest.System) erro
 	return nil
 }
 
-// StopBefore implements subject.Debugger.
+// StopBefore implements subject.Source.
 func (s *source) StopBefore(step uint64, server sim.ProcID) bool {
 	stop := s.debug.stop
 	if stop != nil {

@@ -24,30 +24,27 @@ import (
 type helpPage struct {
 	command string // "init cluster", or "" for the program
 	text    string
-	isWasm  bool         // of simrun-hosted
 	opened  *bundle.Flag // if not nil, the command gets this bundle and need not open one
 }
 
-// helpPages returns the helps of all commands of simrun and simrun-hosted. A command with a short help has two pages.
+// helpPages returns the helps of all commands of simrun. A command with a short help has two pages.
 func helpPages(t *testing.T) (all []helpPage) {
-	for _, isWasm := range []bool{false, true} {
-		var visit func(cmd *cobra.Command)
-		visit = func(cmd *cobra.Command) {
-			page := helpPage{command: strings.TrimSpace(strings.TrimPrefix(cmd.CommandPath(), "simrun")), isWasm: isWasm}
-			page.text = page.output(t, page.command+" --help")
+	var visit func(cmd *cobra.Command)
+	visit = func(cmd *cobra.Command) {
+		page := helpPage{command: strings.TrimSpace(strings.TrimPrefix(cmd.CommandPath(), "simrun"))}
+		page.text = page.output(t, page.command+" --help")
+		all = append(all, page)
+		if full := page.output(t, "help "+page.command); full != page.text {
+			page.text = full
 			all = append(all, page)
-			if full := page.output(t, "help "+page.command); full != page.text {
-				page.text = full
-				all = append(all, page)
-			}
-			for _, sub := range cmd.Commands() {
-				visit(sub)
-			}
 		}
-		var root *cobra.Command
-		helpPage{isWasm: isWasm}.run(func(r *cobra.Command) { root = r }, "version", io.Discard, io.Discard)
-		visit(root)
+		for _, sub := range cmd.Commands() {
+			visit(sub)
+		}
 	}
+	var root *cobra.Command
+	helpPage{}.run(func(r *cobra.Command) { root = r }, "version", io.Discard, io.Discard)
+	visit(root)
 	return all
 }
 
@@ -72,11 +69,7 @@ var builtinCatalogue = sync.OnceValue(func() *scenarios.Catalogue { return must(
 
 // run runs a command line in the program of the page. change may be nil.
 func (p helpPage) run(change func(root *cobra.Command), line string, stdout, stderr io.Writer) int {
-	var source subject.Source = newSource()
-	if p.isWasm {
-		source = &WebAssembly{Program: func(string, bool) (*subject.Subject, error) { return new(subject.Subject), nil }}
-	}
-	options := cli.Options{Name: "simrun", Source: changedSource{Source: source, change: change, opened: p.opened}}
+	options := cli.Options{Name: "simrun", Source: changedSource{Source: newSource(), change: change, opened: p.opened}}
 	return cli.MainOf(builtinCatalogue(), options, strings.Fields(line), stdout, stderr)
 }
 
@@ -110,10 +103,6 @@ func TestHelpsBeginWithExamplesThatParse(t *testing.T) {
 		if !strings.HasPrefix(paragraphs[1], "Examples:\n") || len(examples) == 0 {
 			t.Errorf("%s: the help does not begin with examples:\n%s", page.command, page.text)
 		}
-		if page.isWasm { // its pages come last, and are for the folder of a program
-			os.Remove("cluster.toml")
-			must(0, os.WriteFile("main.go", nil, 0o644))
-		}
 		for _, example := range examples {
 			var complaint strings.Builder
 			if code := page.run(onlyParse, example[1], io.Discard, &complaint); code != cli.ExitPass || !strings.HasPrefix(example[1], page.command) {
@@ -127,43 +116,42 @@ func TestHelpsBeginWithExamplesThatParse(t *testing.T) {
 }
 
 func TestShortHelpsFitAScreenAndLeadToAll(t *testing.T) {
-	for _, page := range []helpPage{{}, {isWasm: true}} {
-		var root *cobra.Command
-		page.run(func(r *cobra.Command) { root = r }, "version", io.Discard, io.Discard)
-		campaign, _, _ := root.Find([]string{"campaign"})
-		var commands, flags []string
-		for _, sub := range root.Commands() {
-			commands = append(commands, "\n  "+sub.Name()+" ")
+	var page helpPage
+	var root *cobra.Command
+	page.run(func(r *cobra.Command) { root = r }, "version", io.Discard, io.Discard)
+	campaign, _, _ := root.Find([]string{"campaign"})
+	var commands, flags []string
+	for _, sub := range root.Commands() {
+		commands = append(commands, "\n  "+sub.Name()+" ")
+	}
+	campaign.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			flags = append(flags, " --"+f.Name+" ")
 		}
-		campaign.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if !f.Hidden {
-				flags = append(flags, " --"+f.Name+" ")
-			}
-		})
-		for _, c := range []struct {
-			line, common string
-			all          []string
-		}{
-			{line: "--help", common: "\n  test ", all: commands},
-			{line: "campaign --help", common: map[bool]string{false: "--cluster file", true: "--program folder"}[page.isWasm], all: flags},
-		} {
-			short := page.output(t, c.line)
-			next := regexp.MustCompile(`: simrun (.*)\n$`).FindStringSubmatch(short)
-			if strings.Count(short, "\n") > 24 || !strings.Contains(short, c.common) || next == nil {
-				t.Fatalf("%s: want at most 24 lines, with %q, and a command at the end:\n%s", c.line, c.common, short)
-			}
-			full := page.output(t, next[1])
-			for _, name := range c.all {
-				if !strings.Contains(full, name) {
-					t.Errorf("%s lacks %q", next[1], name)
-				}
+	})
+	for _, c := range []struct {
+		line, common string
+		all          []string
+	}{
+		{line: "--help", common: "\n  test ", all: commands},
+		{line: "campaign --help", common: "--cluster file", all: flags},
+	} {
+		short := page.output(t, c.line)
+		next := regexp.MustCompile(`: simrun (.*)\n$`).FindStringSubmatch(short)
+		if strings.Count(short, "\n") > 24 || !strings.Contains(short, c.common) || next == nil {
+			t.Fatalf("%s: want at most 24 lines, with %q, and a command at the end:\n%s", c.line, c.common, short)
+		}
+		full := page.output(t, next[1])
+		for _, name := range c.all {
+			if !strings.Contains(full, name) {
+				t.Errorf("%s lacks %q", next[1], name)
 			}
 		}
 	}
 }
 
 func TestShortHelpsOfferOnlyWhatAUsersProgramHas(t *testing.T) {
-	foreign := regexp.MustCompile(`simrun|--cluster|--program|\n  test `)
+	foreign := regexp.MustCompile(`simrun|--cluster|\n  test `)
 	for line, end := range map[string]string{"--help": ": banksim help\n", "campaign -h": ": banksim help campaign\n"} {
 		var text strings.Builder
 		code := cli.MainOf(builtinCatalogue(), cli.Options{Name: "banksim"}, strings.Fields(line), &text, &text)
@@ -229,9 +217,6 @@ func TestHelpsListOnlyFlagsThatAreTaken(t *testing.T) {
 	must(0, os.WriteFile("tests.seed", []byte(ofTests), 0o644))
 	pages := helpPages(t)
 	for _, page := range pages {
-		if page.isWasm && page.command != "test" {
-			continue // only --program is new there
-		}
 		for _, flag := range listedFlag.FindAllStringSubmatch(page.text, -1) {
 			page.opened = nil
 			if flag[1] == "--bundle" {

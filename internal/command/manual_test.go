@@ -49,7 +49,6 @@ func TestFlagsOfTheManualExist(t *testing.T) {
 		}
 	}
 	helpPage{}.run(collect, "--help", io.Discard, io.Discard)
-	helpPage{isWasm: true}.run(collect, "--help", io.Discard, io.Discard)
 	for _, page := range pagesOfTheManual() {
 		for _, m := range shownFlag.FindAllStringSubmatch(textOf(page), -1) {
 			if !exists[m[1]] {

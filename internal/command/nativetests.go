@@ -5,10 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 
@@ -70,7 +68,7 @@ func (t *testCommand) testedPackages() (tested []*testedPackage, untested []stri
 	}
 	packages, untested, err := t.packages()
 	for _, p := range packages {
-		files, err := nativeFilesOf(p, t.flags, t.cmd.ErrOrStderr())
+		files, err := filesOf(p, t.flags, t.cmd.ErrOrStderr())
 		if err != nil {
 			return nil, nil, err
 		}
@@ -79,15 +77,6 @@ func (t *testCommand) testedPackages() (tested []*testedPackage, untested []stri
 		}
 	}
 	return tested, untested, err
-}
-
-// nativeFilesOf is Engine.filesOf for the simulated Linux.
-func nativeFilesOf(p Package, flags gotest.Flags, notes io.Writer) (files, error) {
-	engine := Engine{GOOS: "linux", GOARCH: runtime.GOARCH, Target: "linux/" + runtime.GOARCH}
-	if !flags.Cgo {
-		engine.Target += " without cgo"
-	}
-	return engine.filesOf(p, flags.ConstraintTags(), notes)
 }
 
 // runTests makes the campaign.

@@ -60,7 +60,7 @@ func TestUnsupportedIsRefused(t *testing.T) {
 		refusedInOneLine(t, "test", parts...)
 	}
 	if platform := runtime.GOOS + "/" + runtime.GOARCH; platform != "linux/amd64" && platform != "linux/arm64" {
-		both("this is "+platform, "WebAssembly")
+		both("this is "+platform, "start a container")
 		return
 	}
 	feature := map[string]*bool{"amd64": &cpu.X86.HasAES, "arm64": &cpu.ARM64.HasAES}[runtime.GOARCH]

@@ -76,12 +76,13 @@ var idleFlags = [...]struct {
 	{name: "mod", values: []string{"readonly", "vendor"}, why: "the command never changes go.mod, and uses the folder vendor if the module has one"},
 }
 
-// define makes the command, with the flags that both engines have. run is called after they are parsed.
-func (t *testCommand) define(help string, run func() error) {
+// newTest returns the command test. root has the command campaign.
+func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *cobra.Command {
+	t := &testCommand{runCampaign: run, bundle: s.bundle}
 	t.cmd = &cobra.Command{
 		Use:     "test [PACKAGES]",
 		Short:   "Run Go tests in virtual time, and find those that are flaky",
-		Long:    help,
+		Long:    testHelp,
 		GroupID: subject.GroupOwnCode,
 		// RunE parses the flags, after it has translated Go's spelling.
 		DisableFlagParsing: true,
@@ -93,7 +94,8 @@ func (t *testCommand) define(help string, run func() error) {
 				return cmd.Help()
 			}
 			t.out = cmd.OutOrStdout()
-			return run()
+			t.flags.Env = s.env
+			return t.run()
 		},
 	}
 	flags := t.cmd.Flags()
@@ -106,16 +108,6 @@ func (t *testCommand) define(help string, run func() error) {
 	flags.StringVar(&t.seeds, "seed", "1", "the first `seed`: a number, a commit hash, or random; or a range A-B; --seeds is the same")
 	flags.Uint64Var(&t.runs, "runs", 1, "number of seeds; -count is the same")
 	flags.BoolVarP(&t.verbose, "verbose", "v", false, "print the whole output of each run")
-}
-
-// newTest returns the command test. root has the command campaign.
-func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *cobra.Command {
-	t := &testCommand{runCampaign: run, bundle: s.bundle}
-	t.define(testHelp, func() error {
-		t.flags.Env = s.env
-		return t.run()
-	})
-	flags := t.cmd.Flags()
 	t.flags.Add(flags)
 	flags.DurationVar(&t.campaign.Time, "time", 0, "start no new seed after this long; without --runs, only this ends the command")
 	flags.DurationVar(&t.campaign.Shrink, "shrink", usualShrink, "search this long for a smaller case of each failure; 0 for no search")

@@ -1,7 +1,6 @@
 package command
 
 import (
-	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -51,18 +50,4 @@ func TestGoSpellingOfFlags(t *testing.T) {
 	simrun(t, 2, "test --may-skip ./db", "import path")
 	simrun(t, 2, "test -runs 0", "must be above 0")
 	simrun(t, 2, "--cluster . test", "test takes no --cluster")
-}
-
-func TestOutputOfWebAssemblyEarnsNoPass(t *testing.T) {
-	const quotes = "=== RUN   TestA\n    a_test.go:1: === RUN   TestB\n        --- PASS: TestB (0.00s)\n--- SKIP: TestA (0.00s)\nPASS\n"
-	for output, notBegun := range map[string]bool{quotes: false, "no service\n": false, "no skiplist.db\n": true, "": true} {
-		wasm := tester{testCommand: &testCommand{out: io.Discard, flags: gotest.Flags{MaySkip: []string{"a=no service"}}}}
-		program := func(_ uint64, _ []string, w io.Writer) (bool, time.Duration, error) {
-			_, err := io.WriteString(w, output)
-			return false, 0, err
-		}
-		if err := wasm.run(program, Package{Name: "a"}, 1, 0); err != nil || wasm.passed || wasm.notBegun != notBegun {
-			t.Errorf("%q: %+v, %v", output, wasm, err)
-		}
-	}
 }

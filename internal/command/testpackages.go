@@ -19,6 +19,9 @@ import (
 	"raftsim/internal/run/tether"
 )
 
+// Package is a package with tests.
+type Package = gotest.Package
+
 // packages returns the packages that the command line names.
 func (t *testCommand) packages() (tested []Package, untested []string, err error) {
 	defer t.status.Begin("", "listing the packages, and downloading their modules").End()

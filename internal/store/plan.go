@@ -46,7 +46,7 @@ type Fraction struct {
 type Build struct {
 	Version string `json:"version,omitempty"`
 	Commit  string `json:"commit,omitempty"`
-	Hash    string `json:"hash,omitempty"` // of the program, or of the hosted programs
+	Hash    string `json:"hash,omitempty"` // of the program, or of the programs that it tests
 	// Programs is a hash of real servers and what they start with. Unlike Hash, it stays the same with another
 	// simulator, workload, fault or excuse in cluster.toml, because these mend no bug.
 	Programs string `json:"programs,omitempty"`

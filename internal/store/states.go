@@ -73,6 +73,7 @@ type track struct {
 	wasOpen     bool                // a night has shown one of those names, and it was not fixed
 	rates       map[ratedRuns]rate  // see growth.go
 	hadFormer   bool                // an earlier version gave it another identity
+	webAssembly bool                // it was last seen in a WebAssembly program
 }
 
 // blame notes that a build has the bug.
@@ -259,6 +260,7 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 		t.Cause = cmp.Or(p.Tally.Causes[t.Identity], t.Cause)
 	}
 	t.noteLimits(c)
+	t.noteEngine(c, sights)
 	t.noteChecks(c, sights)
 	t.noteScopes(sights)
 	t.noteWork(sights)
@@ -338,6 +340,10 @@ func (t *track) miss(c *contents) {
 	var other Build
 	for _, p := range c.plans {
 		if p.Build.programs() == "" { // it may be any build
+			continue
+		}
+		if t.webAssembly && !p.ranWebAssembly() {
+			t.Lacking = append(t.Lacking, lacksWebAssembly)
 			continue
 		}
 		if lacking := t.otherArchitecture(p.Build); lacking != "" {

@@ -100,6 +100,14 @@ func TestViolationsAreReported(t *testing.T) {
 	if p := replay(t, cat, files[0], "go test", true, outsideContract, limit{}); p != "" {
 		t.Errorf("a scenario outside the contract may fail: %q", p)
 	}
+	old := filepath.Join(out, "webassembly.seed")
+	const ofWebAssembly = "-- case.toml --\nversion = 1\nscenario = 'mixed'\nseed = 1\nbase = 'calm'\nworkload.application = 'hosted'\n-- overrides --\n"
+	if err := os.WriteFile(old, []byte(ofWebAssembly), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if p := replay(t, cat, old, "go test", false, outsideContract, limit{}); !strings.Contains(p, "write a cluster.toml") {
+		t.Errorf("a file of WebAssembly in a corpus: %q", p)
+	}
 	if p := replay(t, cat, filepath.Join(out, "none.seed"), "go test", true, nothing, limit{}); !strings.Contains(p, "none.seed: no such file") {
 		t.Errorf("no file: %q", p)
 	}

@@ -75,14 +75,13 @@ func (a *app) initCI(engine cifiles.Engine, job cifiles.Job) error {
 	}
 	job.Package, job.Module = target.MainPackage(), info.Main.Path
 	job.Name, job.Commit = path.Base(job.Package), revisionOf(campaign.ReadBuild())
-	job.Environment, job.Arguments = a.Call().Environment, a.Call().Arguments
+	job.Arguments = a.Call().Arguments
 	// A version looks like go1.26.8, go1.26.8-X:nodwarf5 or "devel go1.27-0a1b2c3".
 	_, job.Go, _ = strings.Cut(info.GoVersion, "go")
 	job.Go, _, _ = strings.Cut(strings.ReplaceAll(job.Go, " ", "-"), "-")
 	job.Scenarios = a.ownScenarios()
 	job.Cluster = a.Subject().Setup != nil
 	job.HasC = slices.ContainsFunc(a.Catalogue().Names(false), a.hasC)
-	job.NoBundle = a.NeedsCall() && !job.Cluster
 	job.OnlyBuiltin = !a.NeedsCall() && !slices.ContainsFunc(a.Catalogue().Scenarios(), func(s scenarios.Scenario) bool { return !a.Catalogue().IsBuiltin(s.Name) })
 	job.Needs = a.Subject().Needs
 	text, err := engine.Write(".", job)

@@ -45,15 +45,9 @@ type Options struct {
 	// Test runs seeds of the catalogue as a Go test, with the flags of simtest: "go test ./counter
 	// -run Seeds". "" for none, apart from scenarios of this project in programs of its own.
 	Test string
-	// Call is what the program needs besides the arguments of simrun. nil: nothing.
-	Call *Call
 	// Source is for the commands of this project, whose flags and seed files select real servers. Leave it nil.
 	Source subject.Source
 }
-
-// Call describes a command that builds the program under test: the Environment and the Arguments that reports write into
-// each command, and the functions with which bisect (Rebuild) and export --go (GoScenarios) reach that program.
-type Call = subject.Call
 
 // Run runs the command line of the process with these scenarios, and exits. It can be all of a main
 // function.
@@ -83,7 +77,7 @@ func MainOf(cat *scenarios.Catalogue, o Options, args []string, stdout, stderr i
 		command = typed(os.Args[0], o.Name)
 	}
 	con := console.New(o.Name, stdout, stderr)
-	a := &app{con, target.New(con, cat, target.Program{Command: command, Args: args, Test: o.Test, Call: o.Call, Source: o.Source})}
+	a := &app{con, target.New(con, cat, target.Program{Command: command, Args: args, Test: o.Test, Source: o.Source})}
 	defer a.Bundle().Close()
 	root := newRoot(a)
 	root.SetArgs(args)

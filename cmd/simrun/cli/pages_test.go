@@ -6,10 +6,28 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/bundle"
+	"raftsim/internal/command/subject"
 	"raftsim/scenarios"
 )
 
-// TestPagesThatOnlyPlay writes pages without the program: it needs arguments, or Go is missing.
+// outsideSource offers scenarios as if they were outside the program, as real servers are.
+type outsideSource struct {
+	subject.Source
+	cat *scenarios.Catalogue
+}
+
+func (outsideSource) Extend(*cobra.Command, *bundle.Flag, func(subject.Campaign) error) {}
+func (outsideSource) Help(*cobra.Command) subject.Help                                  { return subject.Help{} }
+func (outsideSource) Finish(*cobra.Command) error                                       { return nil }
+
+func (s outsideSource) Open(subject.Request) (*subject.Subject, error) {
+	return &subject.Subject{Catalogue: s.cat}, nil
+}
+
+// TestPagesThatOnlyPlay writes pages without the program: the system is outside it, or Go is missing.
 func TestPagesThatOnlyPlay(t *testing.T) {
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	if err != nil {
@@ -18,16 +36,16 @@ func TestPagesThatOnlyPlay(t *testing.T) {
 	t.Chdir(t.TempDir())
 	t.Setenv("PATH", "")
 	const seed = "simrun-out/canary-ES-term-went-back-1"
-	hosted := Options{Name: "sim", Call: &Call{Arguments: []string{"--program", "node"}}}
+	outside := Options{Name: "sim", Source: outsideSource{cat: cat}}
 	for _, c := range []struct {
 		options               Options
 		args                  string
 		code                  int
 		page, missing, stderr string
 	}{
-		{hosted, "campaign canary --seeds 1 --shrink 0 --pages -q", ExitViolation, seed + ".html", "does not run in a browser", ""},
-		{hosted, "view " + seed + ".seed -o a.html", ExitPass, "a.html", "does not run in a browser", ""},
-		{hosted, "view", ExitUsage, "", "", "name a seed file, a record or a scenario"},
+		{outside, "campaign canary --seeds 1 --shrink 0 --pages -q", ExitViolation, seed + ".html", "does not run in a browser", ""},
+		{outside, "view " + seed + ".seed -o a.html", ExitPass, "a.html", "does not run in a browser", ""},
+		{outside, "view", ExitUsage, "", "", "name a seed file, a record or a scenario"},
 		{Options{Name: "sim"}, "view canary", ExitPass, "canary-1.html", "install Go", `sim: the page only plays the run, without "what if?": `},
 		{Options{Name: "sim"}, "view", ExitUsage, "", "", "install Go"},
 	} {

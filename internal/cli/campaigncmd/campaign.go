@@ -71,8 +71,8 @@ const shrinkRuns = 100
 // suspicious.
 const neverFiredRuns = 1000
 
-// neverFiredHostedRuns is that size for hosted and native programs, whose campaigns have few runs.
-const neverFiredHostedRuns = 20
+// neverFiredCostlyRuns is that size for real servers and Go tests, whose campaigns have few runs.
+const neverFiredCostlyRuns = 20
 
 // NewCampaign returns the command campaign, and the function with which the commands of a subject.Source make a campaign.
 func NewCampaign(con *console.Console, t *target.Target) (*cobra.Command, func(subject.Campaign) error) {

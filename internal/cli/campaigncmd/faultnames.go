@@ -10,7 +10,7 @@ type silentFaults struct{ idle, off []string }
 
 // silentFaults returns those that are suspicious in so many runs. JSON has their names in seed files.
 func (a *app) silentFaults(s *campaign.Summary) (silent silentFaults) {
-	if s.Runs < neverFiredRuns && (!a.NeedsCall() || s.Runs < neverFiredHostedRuns) {
+	if s.Runs < neverFiredRuns && (!a.NeedsCall() || s.Runs < neverFiredCostlyRuns) {
 		return silent
 	}
 	silent.idle, silent.off = s.Silent()

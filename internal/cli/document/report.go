@@ -76,6 +76,7 @@ type Report struct {
 	Files    []*Report `json:"files,omitempty"`     // of replay, if it replayed several
 	SeedFile string    `json:"seed_file,omitempty"` // that was replayed, in these
 	Problem  string    `json:"problem,omitempty"`   // why it could not be replayed
+	SeedText string    `json:"seed_text,omitempty"` // the whole file, if it is of a WebAssembly program
 
 	words   string // the result in one line
 	finding string // the identity of the violation that the report is about; "": Signature
@@ -120,7 +121,7 @@ type ReplayReport struct {
 	Missed            int    `json:"missed"`                // of them, without a subject in this run
 	Choices           int    `json:"choices"`               // recorded operations of clients and election timeouts
 	Unasked           int    `json:"unasked"`               // of them, not asked for in this run
-	OtherBuild        bool   `json:"other_build,omitempty"` // another build of a hosted program has written the file
+	OtherBuild        bool   `json:"other_build,omitempty"` // another build of the servers or tests has written the file
 	ExpectedIdentity  string `json:"expected_identity,omitempty"`
 	Idle              int    `json:"idle"` // faults that had a subject, but changed nothing
 	// ExpectedOrigin is missing for a file of an older program.
@@ -184,7 +185,7 @@ type CampaignReport struct {
 	Known          []KnownReport     `json:"known"`                 // entries of --ignore and --known
 	OlderFiles     uint64            `json:"older_files"`           // seed files in --out that this campaign did not write
 	Broken         []BrokenReport    `json:"broken"`                // every rule that runs broke, also where another one names the run
-	NeverFired     []string          `json:"never_fired,omitempty"` // kinds of faults that could have; only in campaigns of 1000 runs and more (hosted programs: 20)
+	NeverFired     []string          `json:"never_fired,omitempty"` // kinds of faults that could have; only in campaigns of 1000 runs and more (real servers: 20)
 	SwitchedOff    []string          `json:"switched_off,omitempty"`
 	Untried        []string          `json:"untried,omitempty"` // what no run did because the consensus core cannot do it
 	FirstRuns      []RunReport       `json:"first_runs"`        // at most the first 1000

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"raftsim/internal/past/webassembly"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )
@@ -38,6 +39,8 @@ func CodeOf(err error) int {
 		return f.code
 	case errors.As(err, new(*campaign.DivergedError)):
 		return NotDeterministic
+	case errors.As(err, new(*webassembly.SeedFile)):
+		return Inconclusive
 	case campaign.Internal(err):
 		return Internal
 	}

@@ -61,7 +61,7 @@ the violation, or the bad one does not.`,
 	flags.StringVar(&c.Bad, "bad", "HEAD", "a `REVISION` with the violation")
 	flags.StringVar(&c.Package, "package", target.MainPackage(), "import `PATH` of the command to build")
 	search.add(cmd)
-	if a.Call().Rebuild != nil || a.Source() != nil {
+	if a.Source() != nil {
 		cmd.Long += rebuildHelp
 	}
 	return cmd
@@ -69,10 +69,10 @@ the violation, or the bad one does not.`,
 
 const rebuildHelp = `
 
-For real servers and WebAssembly programs, your program is built at each commit
-instead of this command, unless --package is given. With a cluster.toml, only
-the servers without a version come from each commit. The file and the clients
-are those of your checkout, and need no commit.
+For real servers, your program is built at each commit instead of this command,
+unless --package is given. Only the servers without a version come from each
+commit. The cluster.toml and the clients are those of your checkout, and need no
+commit.
 
 A run of real servers can pass by luck. So bisect counts how many similar runs
 fail at the bad commit, and a commit is good only if so many of them pass that
@@ -132,7 +132,7 @@ func (a *app) bisect(c bisect.Config, search similarFlags, ofCommand bool) error
 	if a.Call().Rebuild != nil && !ofCommand {
 		c.Replay = (&rebuiltReplays{app: a, search: search, measure: reseeds}).replay
 	} else if search.search != usage.SimilarRuns || search.knownFile != "" || search.workers != 0 {
-		return errors.New("each of --known, --workers and --search is for real servers and WebAssembly programs, without --package")
+		return errors.New("each of --known, --workers and --search is for real servers, without --package")
 	}
 	if file.Expect.Verdict != scenarios.Violation {
 		return fmt.Errorf("%s: the file records no violation (section expect)", c.File)

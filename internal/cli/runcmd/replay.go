@@ -26,6 +26,7 @@ import (
 	"raftsim/internal/cli/runtext"
 	"raftsim/internal/cli/target"
 	"raftsim/internal/cli/usage"
+	"raftsim/internal/past/webassembly"
 	"raftsim/internal/run/further"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/tools/campaign"
@@ -82,6 +83,8 @@ func NewReplay(con *console.Console, t *target.Target) *cobra.Command {
                         order of the operations was too long, clients got no
                         response, a Go test of the failure did not run, or the
                         faults that you have written tested nothing (3)
+  cannot run            the file is for a WebAssembly program, so the command
+                        only prints it (3)
 
 A change of real servers or Go tests gives a file another run, with or without
 the bug. So their files record how many similar runs fail, and "passes now" on
@@ -255,6 +258,9 @@ func seedFiles(args []string) (files []string, err error) {
 // was replayed there is a report, also with an error.
 func (a *app) replay(path string, f *replayFlags) (*document.Report, error) {
 	file, err := a.OpenSeedFile(path, true)
+	if old, ok := errors.AsType[*webassembly.SeedFile](err); ok {
+		return runtext.WebAssembly(a.Console, old)
+	}
 	if err != nil {
 		return nil, err
 	}

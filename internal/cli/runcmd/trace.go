@@ -17,7 +17,6 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/usage"
-	"raftsim/internal/command/subject"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -46,8 +45,8 @@ func (a *app) listen(c *scenarios.Case, trace, story bool, stopAt, rule string, 
 		t.releaseLog()
 		return nil, err
 	}
-	if d, ok := a.Source().(subject.Debugger); ok && stopAt != "" {
-		stopsProgram := d.StopBefore(t.waitAt, t.waitIn)
+	if a.Source() != nil && stopAt != "" {
+		stopsProgram := a.Source().StopBefore(t.waitAt, t.waitIn)
 		if stopsProgram {
 			t.waitAt = 0
 		}

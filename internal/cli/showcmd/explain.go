@@ -22,6 +22,7 @@ import (
 	"raftsim/internal/cli/runtext"
 	"raftsim/internal/cli/target"
 	"raftsim/internal/cli/usage"
+	"raftsim/internal/past/webassembly"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/recordfile"
 	"raftsim/internal/tools/campaign"
@@ -119,6 +120,13 @@ func (a *app) explainFile(path string, all bool, follow []string, hang time.Dura
 		return err
 	}
 	run, err := a.runToExplain(path, hang, passing)
+	if old, ok := errors.AsType[*webassembly.SeedFile](err); ok {
+		report, err := runtext.WebAssembly(a.Console, old)
+		if report == nil {
+			return err
+		}
+		return a.WriteJSON("explain", report)
+	}
 	if err != nil {
 		return err
 	}

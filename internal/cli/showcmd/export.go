@@ -74,7 +74,7 @@ function that returns your *scenarios.Catalogue.`,
 		Args: usage.Exactly(1, "a seed file or a scenario"),
 		RunE: func(cmd *cobra.Command, args []string) error { return a.export(cmd, args[0], &f) },
 	}
-	if a.Call().GoScenarios != nil || a.Source() != nil {
+	if a.Source() != nil {
 		cmd.Long += `
 
 For a cluster.toml, the test builds the programs itself. It finds the file from

@@ -32,13 +32,12 @@ func (t *Target) GoOnShrinking(file string) campaign.Command {
 // Program returns how the program is called in a command to paste.
 func (t *Target) Program() string { return t.call }
 
-// BareProgram is Program without the environment and the arguments of the subject.
+// BareProgram is Program without the arguments of the subject.
 func (t *Target) BareProgram() string { return campaign.Program(cmp.Or(t.command, t.console.Name())) }
 
 // shellCall returns the beginning of a shell command that starts the program.
 func shellCall(extra subject.Call, command string) string {
-	words := campaign.Inherited(extra.Environment)
-	words = append(words, campaign.Program(command))
+	words := []string{campaign.Program(command)}
 	for _, argument := range extra.Arguments {
 		if !strings.HasPrefix(argument, "-") {
 			argument = campaign.Quoted(argument)
@@ -53,7 +52,7 @@ func shellCall(extra subject.Call, command string) string {
 // Hints says how to go on with a case of a scenario.
 func (t *Target) Hints(scenario string) campaign.Hints {
 	h := campaign.HintsFor(t.cat, scenario, cmp.Or(t.command, t.console.Name()), t.test)
-	if t.needs {
+	if t.NeedsCall() {
 		h.Call = t.call
 	}
 	return h
@@ -62,9 +61,6 @@ func (t *Target) Hints(scenario string) campaign.Hints {
 // Again returns the command line without some flags, and with further words.
 func (t *Target) Again(without []string, more string) string {
 	words := []string{t.BareProgram()}
-	if t.source == nil { // otherwise the arguments have what selects the subject
-		words[0] = t.Program()
-	}
 	add := func(arguments []string) {
 		for _, word := range arguments {
 			words = append(words, shellWord(word))
@@ -129,7 +125,7 @@ func (t *Target) PortableHints(string) campaign.Hints {
 	if program == "" || filepath.IsAbs(program) {
 		program = t.console.Name()
 	}
-	call := t.builds
+	call := t.Call()
 	call.Arguments = slices.Clone(call.Arguments)
 	for i, argument := range call.Arguments {
 		here, _ := filepath.Abs(".")

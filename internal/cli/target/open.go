@@ -17,12 +17,11 @@ func (t *Target) Open(r subject.Request) error {
 	if err != nil {
 		return err
 	}
-	t.subject, t.cat, t.builds = *s, t.own, s.Call
-	t.needs = s.Catalogue != nil
-	if t.needs {
+	t.subject, t.cat = *s, t.own
+	if t.NeedsCall() {
 		t.cat = s.Catalogue
 	}
-	t.call = shellCall(t.builds, cmp.Or(t.command, t.console.Name()))
+	t.call = shellCall(s.Call, cmp.Or(t.command, t.console.Name()))
 	return nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/internal/command/subject"
+	"raftsim/internal/past/webassembly"
 	"raftsim/internal/run/recordfile"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/tools/campaign"
@@ -58,6 +59,9 @@ func (t *Target) OpenSeedFile(path string, runs bool) (*scenarios.SeedFile, erro
 		return nil, err
 	}
 	file, wrong := t.own.ParseSeedFile(path, text)
+	if errors.As(wrong, new(*webassembly.SeedFile)) { // it has no subject
+		return nil, wrong
+	}
 	r := subject.Request{SeedFile: path, SeedText: text, RealServers: errors.As(wrong, new(*seedflags.NeedsCluster))}
 	if err := t.Open(r); err != nil {
 		return nil, err

@@ -20,7 +20,6 @@ type Program struct {
 	Args    []string
 	// These are as in cli.Options.
 	Test   string
-	Call   *subject.Call
 	Source subject.Source
 }
 
@@ -38,21 +37,16 @@ type Target struct {
 	openSubject func(subject.Request) (*subject.Subject, error) // nil without a source
 	subject     subject.Subject                                 // that the source has opened last
 	cat         *scenarios.Catalogue                            // of the subject
-	needs       bool                                            // the subject has a Call, or Program.Call is set
-	builds      subject.Call                                    // its value
-	call        string                                          // the beginning of a command to paste, with that Call
+	call        string                                          // the beginning of a command to paste, with the subject's Call
 }
 
 // New returns a target that tests the scenarios of cat, until Open selects others.
 func New(con *console.Console, cat *scenarios.Catalogue, p Program) *Target {
 	t := &Target{console: con, own: cat, cat: cat, source: p.Source, command: p.Command, test: p.Test, args: p.Args}
-	if p.Call != nil {
-		t.needs, t.builds = true, *p.Call
-	}
 	if p.Source != nil {
 		t.openSubject = p.Source.Open
 	}
-	t.call = shellCall(t.builds, cmp.Or(t.command, con.Name()))
+	t.call = shellCall(subject.Call{}, cmp.Or(t.command, con.Name()))
 	return t
 }
 
@@ -90,7 +84,7 @@ func (t *Target) Source() subject.Source { return t.source }
 func (t *Target) Bundle() *bundle.Flag { return &t.bundle }
 
 // NeedsCall reports whether the code under test is outside this program, so that commands reach it only with Call.
-func (t *Target) NeedsCall() bool { return t.needs }
+func (t *Target) NeedsCall() bool { return t.subject.Catalogue != nil }
 
 // Call returns what commands need to reach the code under test.
-func (t *Target) Call() subject.Call { return t.builds }
+func (t *Target) Call() subject.Call { return t.subject.Call }

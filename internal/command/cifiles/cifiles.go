@@ -94,7 +94,6 @@ type Job struct {
 	Time        time.Duration // of each shard
 	Cluster     bool          // the program tests real servers, so it has the flag --race
 	HasC        bool          // a server has cgo or is a binary, so --race is refused
-	NoBundle    bool          // it compiles a system that a bundle cannot hold, such as a WebAssembly program
 	OnlyBuiltin bool          // the program has no scenario of the user
 	Needs       []subject.Need
 	Install     string // a shell command that provides the Needs
@@ -206,7 +205,7 @@ func (j Job) values(p *place) *strings.Replacer {
 	}
 	return strings.NewReplacer(
 		"@TOP@", p.shown("."), "@INSTALL@", campaign.Quoted(j.Install), "@REPLAYER@", replayer, "@FOREIGN_SEEDS@", campaign.Quoted(p.foreignSeeds()),
-		"@BUNDLED@", strconv.FormatBool(!j.NoBundle), "@BUNDLE_FLAGS@", bundleFlags,
+		"@BUNDLE_FLAGS@", bundleFlags,
 		"@PROGRAM@", path.Join(p.folder, "simrun-ci", j.Name),
 		"@FOLDER@", campaign.Quoted("./"+strings.TrimPrefix(p.folder+"/", "./")), "@WORK@", path.Join(p.folder, "simrun-ci"),
 		"@NAME@", campaign.Quoted(j.Name), "@BUILD@", p.build, "@CALL@", p.call, "@GO@", j.Go,

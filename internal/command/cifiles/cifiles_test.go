@@ -16,9 +16,9 @@ func shopJob() Job {
 	return Job{Program: Program{Name: "simrun", Package: "shop/simrun", Module: "shop", Go: "1.26.8"}, Shards: 3, Time: time.Hour}
 }
 
-func hostedJob(arguments ...string) Job {
+func simrunJob(arguments ...string) Job {
 	j := shopJob()
-	j.Name, j.Package, j.Module, j.Arguments = "simrun-hosted", "raftsim/scenarios/hosted/simrun-hosted", "raftsim/scenarios/hosted", arguments
+	j.Name, j.Package, j.Module, j.Arguments = "simrun", "raftsim/cmd/simrun", "raftsim", arguments
 	return j
 }
 
@@ -83,9 +83,8 @@ func TestOverwritesNothing(t *testing.T) {
 
 func TestFindsTheModule(t *testing.T) {
 	root := repository(t, "go.mod", "module server\n", "sim/cluster.toml", "",
-		"tools/go.mod", "module tools\r\n\r\nrequire (\r\n\traftsim/scenarios/hosted v0.0.0 // indirect\r\n)\r\nreplace raftsim => ../../raftsim\r\nreplace server => ../\r\n")
-	j := hostedJob("--cluster", filepath.Join(root, "sim", "cluster.toml"), "--server-arg=--name=$a b")
-	j.Environment = []string{"PROGRAM_MODE=a b"}
+		"tools/go.mod", "module tools\r\n\r\nrequire (\r\n\traftsim v0.0.0 // indirect\r\n)\r\nreplace raftsim => ../../raftsim\r\nreplace server => ../\r\n")
+	j := simrunJob("--cluster", filepath.Join(root, "sim", "cluster.toml"), "--server-arg=--name=$a b")
 	text, err := Engines()[0].Write(filepath.Join(root, "sim"), j)
 	if err != nil {
 		t.Fatal(err)
@@ -96,17 +95,17 @@ func TestFindsTheModule(t *testing.T) {
 		t.Errorf("%d warnings:\n%s", n, text)
 	}
 	contains(t, read(t, root, script.path), "\ncd ./sim/\n", "go build -C ../tools ",
-		`{ exec env PROGRAM_MODE="${PROGRAM_MODE?}" "$program" --cluster ./cluster.toml '--server-arg=--name=$a b' "$@"; }`)
+		`{ exec "$program" --cluster ./cluster.toml '--server-arg=--name=$a b' "$@"; }`)
 	contains(t, read(t, root, ".github/workflows/simrun-night.yml"), `path: "sim/simrun-ci/store"`)
 }
 
 func TestBuildsFromSource(t *testing.T) {
-	root, j := repository(t), hostedJob()
+	root, j := repository(t), simrunJob()
 	j.Source, j.Commit = "https://git.example.com/raftsim.git", "0a1b2c3"
 	if _, err := Engines()[0].Write(root, j); err != nil {
 		t.Fatal(err)
 	}
-	contains(t, read(t, root, script.path), "-- "+j.Source+" ", "checkout --quiet 0a1b2c3\n", "go build -C simrun-ci/raftsim/scenarios/hosted/ ")
+	contains(t, read(t, root, script.path), "-- "+j.Source+" ", "checkout --quiet 0a1b2c3\n", "go build -C simrun-ci/raftsim/ ")
 }
 
 func TestRefusals(t *testing.T) {
@@ -117,8 +116,8 @@ func TestRefusals(t *testing.T) {
 		"--time 6h: must be above 0":   func(j *Job) { j.Time = 6 * time.Hour },
 		"no go.mod of the module bank": func(j *Job) { j.Module = "bank" },
 		"--source is only for":         func(j *Job) { j.Source = "x" },
-		"add --source URL":             func(j *Job) { *j = hostedJob() },
-		"../other is outside of":       func(j *Job) { *j = hostedJob("--program", "../other") },
+		"add --source URL":             func(j *Job) { *j = simrunJob() },
+		"../other is outside of":       func(j *Job) { *j = simrunJob("--cluster", "../other") },
 	} {
 		j := shopJob()
 		change(&j)

@@ -21,8 +21,8 @@ type Program struct {
 	Package string // the import path of its main package
 	Module  string // the path of the module of that package
 	Go      string // the version, like 1.26.8
-	// Each command needs these variables (NAME=VALUE) and arguments.
-	Environment, Arguments []string
+	// Each command needs these arguments.
+	Arguments []string
 	// Source is the URL of a git repository of raftsim. If it is set, the jobs build Package there, at
 	// Commit or else at the default branch.
 	Source, Commit string
@@ -140,8 +140,7 @@ func (p *place) contains(folder, name string) bool {
 }
 
 func (p *place) findCall(program Program) error {
-	words := campaign.Inherited(program.Environment)
-	words = append(words, `"$program"`)
+	words := []string{`"$program"`}
 	for _, argument := range program.Arguments {
 		if !strings.HasPrefix(argument, "-") && !p.contains(p.current, argument) {
 			return fmt.Errorf("%s is outside of %s, so a job would not have it: run the command in the repository that has it", argument, p.root)

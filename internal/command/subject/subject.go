@@ -34,10 +34,6 @@ type Source interface {
 	Open(Request) (*Subject, error)
 	// Finish writes what follows the report of a command, such as the coverage of its runs.
 	Finish(*cobra.Command) error
-}
-
-// Debugger is a Source whose runs can have real processes.
-type Debugger interface {
 	// StopBefore lets the next run wait before the first turn of a server from a step on, or of any process with 0. It reports
 	// false if the subject has no real processes.
 	StopBefore(step uint64, server sim.ProcID) bool
@@ -125,9 +121,8 @@ type Setup interface {
 
 // Call describes a command that builds the program under test.
 type Call struct {
-	// Reports and seed files write Arguments, and the names in Environment (NAME=VALUE), into each command that they name.
-	Environment []string
-	Arguments   []string
+	// Reports and seed files write Arguments into each command that they name.
+	Arguments []string
 	// Rebuild returns the catalogue with the program as another commit has it. folder returns the folder of
 	// that commit for a folder of the checkout. If Rebuild is nil, bisect builds the command itself.
 	Rebuild func(ctx context.Context, folder func(string) (string, error)) (*scenarios.Catalogue, error)

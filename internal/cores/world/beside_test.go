@@ -284,8 +284,7 @@ func TestBugsBesideExemptionsAreFound(t *testing.T) {
 var besideElsewhere = map[string]string{
 	"internal/command":  "allow-timing unused-snapshots",
 	"internal/dev/grid": "lease-clocks",
-	"scenarios/hosted":  "exit-on-full-disk hung-server no-elected no-applied no-restored no-answer-in-faults",
-	"internal/servers/cluster": "exit-on-full-disk exit-on-disk-error damaged-server exit-allowed ignored-assertion only-errors " +
+	"internal/servers/cluster": "exit-on-full-disk no-answer-in-faults exit-on-disk-error damaged-server exit-allowed ignored-assertion only-errors " +
 		"left-out-by-judge retired-server unknown-term lost-votes no-inspections quiet-recovery other-godebug long-recovery exit-after-child",
 }
 

@@ -7,9 +7,6 @@ import (
 	"strings"
 )
 
-// guestPackage begins the names of the functions of package guest.
-const guestPackage = "raftsim/scenarios/hosted/guest."
-
 // goroutines are those that wait for the same thing at the same place.
 type goroutines struct {
 	state  string // "chan send"
@@ -69,22 +66,17 @@ func (g goroutines) rank() int {
 }
 
 // ownFrames returns the functions and places of one stack, each after a line end. It returns "" for a
-// goroutine of the runtime, and for one that waits for input in package guest.
+// goroutine of the runtime.
 func ownFrames(stack string) string {
 	var frames []string
 	lines := slices.DeleteFunc(strings.Split(stack, "\n"), func(line string) bool { return strings.HasPrefix(line, "...") })
-	inLibrary := true // only functions that read a file so far
 	for ; len(lines) >= 2 && !strings.HasPrefix(lines[0], "created by "); lines = lines[2:] {
 		function := lines[0][:max(0, strings.LastIndex(lines[0], "("))]
 		place, _, _ := strings.Cut(strings.TrimSpace(lines[1]), " +0x")
 		place, _, _ = strings.Cut(place, " fp=")
-		switch pkg, _, _ := strings.Cut(function, "."); {
-		case strings.HasPrefix(function, guestPackage) && inLibrary:
-			return ""
-		case pkg == "runtime", strings.HasPrefix(pkg, "internal/"), strings.HasPrefix(function, "sync.runtime_"), strings.HasPrefix(function, guestPackage):
+		pkg, _, _ := strings.Cut(function, ".")
+		if pkg == "runtime" || strings.HasPrefix(pkg, "internal/") || strings.HasPrefix(function, "sync.runtime_") {
 			continue
-		case pkg != "os" && pkg != "io" && pkg != "bufio":
-			inLibrary = false
 		}
 		if len(frames) == 1 && strings.HasPrefix(function, "net.") && strings.HasPrefix(frames[0], "\nnet.") {
 			frames = nil // of package net, only the call of the program is of interest

@@ -7,23 +7,11 @@ import (
 	"raftsim/internal/crash/panicstack"
 )
 
-// Mark tells the end of a program from other ends, by what it wrote: the message of a panic without its values
-// and the first functions of its stack, or the last line without its values. See checker.Violation.Mark.
-func Mark(output string) string {
-	message, stack, found := PanicOf(output)
-	if !found {
-		output = strings.TrimSpace(output)
-		return panicstack.Gist(output[strings.LastIndex(output, "\n")+1:])
-	}
-	_, frames, _ := strings.Cut(stack, "\n")
-	return strings.TrimSuffix(panicstack.Gist(message)+", "+Place(frames), ", ")
-}
-
 // Place names the first functions below a panic: "in log.term, called by Raft.step". frames is a stack without its line "goroutine".
 // Functions with one of some parts in their names do not count.
 func Place(frames string, leftOut ...string) string {
 	return panicstack.Mark(belowPanic(frames), func(line string) bool {
-		return strings.HasPrefix(line, guestPackage) || isLogger(line) || slices.ContainsFunc(leftOut, func(part string) bool { return strings.Contains(line, part) })
+		return isLogger(line) || slices.ContainsFunc(leftOut, func(part string) bool { return strings.Contains(line, part) })
 	})
 }
 

@@ -30,13 +30,12 @@ func PanicOf(output string) (message, stack string, found bool) {
 	return message, stack, true
 }
 
-// placeOf returns the first function and line in the stack of a panic that are not of the runtime, of
-// package guest or of a logger.
+// placeOf returns the first function and line in the stack of a panic that are not of the runtime or of a logger.
 func placeOf(stack string) string {
 	lines := strings.Split(stack, "\n")
 	for i := 1; i+1 < len(lines) && lines[i] != ""; i += 2 {
 		function, place := lines[i], strings.TrimSpace(lines[i+1])
-		if strings.HasPrefix(function, "panic(") || strings.HasPrefix(function, "runtime.") || strings.HasPrefix(function, guestPackage) || isLogger(function) {
+		if strings.HasPrefix(function, "panic(") || strings.HasPrefix(function, "runtime.") || isLogger(function) {
 			continue
 		}
 		if at := strings.LastIndex(function, "("); at > 0 {

@@ -26,7 +26,7 @@ var places = map[string]struct{ commit, night string }{
 	"wasm": {commit: "wasm"}, "gotools": {commit: "gotools"}, "cifiles": {commit: "cifiles"},
 	"32bit":    {commit: "short-32bit", night: "32bit"},
 	"race":     {commit: "short-race", night: "race"},
-	"full":     {commit: "run pages hashicorp", night: "manual"},
+	"full":     {commit: "run pages", night: "manual"},
 	"command":  {commit: "run", night: "command"},
 	"manual":   {commit: "run pages", night: "manual"},
 	"servers":  {commit: "replays", night: "servers"},
@@ -137,8 +137,7 @@ var (
 
 // isLeftToRun reports whether the night leaves out those tests of a folder that have no long form. .ci/run has all of them.
 func isLeftToRun(folder string) bool {
-	isBelow := func(top string) bool { return strings.HasPrefix(folder+"/", top+"/") }
-	return folder == "internal/command" || isBelow("scenarios/hosted") && !isBelow("scenarios/hosted/hashicorp")
+	return folder == "internal/command" || strings.HasPrefix(folder, "scenarios/hosted/")
 }
 
 func TestEachLongTestRunsOnce(t *testing.T) {

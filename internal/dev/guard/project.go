@@ -122,6 +122,7 @@ var table = []room{
 	{name: "raft/front", floor: 1, deterministic: true, imports: []string{"raft/client"}},
 	{name: "internal/check/leases", floor: 2, deterministic: true, imports: []string{"sim", "internal/run/localclock"}},
 	{name: "internal/run/localclock network faults", floor: 1, deterministic: true, imports: []string{"sim"}},
+	{name: "internal/past/webassembly", floor: 0, deterministic: true},
 	{name: "internal/past/versions", floor: 1, deterministic: true, imports: []string{"sim", "internal/run/seedflags"}},
 	{name: "internal/run/disk", floor: 1, deterministic: true, imports: []string{"sim", "raft/vfs"}},
 	{name: "scenarios/record", floor: 1, deterministic: true, imports: []string{"sim", "checker", "internal/run/kind"}},
@@ -181,7 +182,7 @@ var table = []room{
 	{name: "internal/command/subject", floor: 6, imports: []string{"sim", "internal/bundle", "internal/check/evidence", "internal/report/status", "internal/report/summary", "internal/run/further", "internal/run/redact", "scenarios", "internal/tools/campaign", "scenarios/record"}},
 	{name: "internal/run/recordfile internal/tools/measure internal/tools/shrink internal/tools/likelihood internal/tools/mutants/results", floor: 6, below: 6},
 	{name: "internal/command/cifiles", floor: 6, imports: []string{"internal/command/subject", "internal/tools/campaign"}},
-	{name: "internal/store", floor: 6, imports: []string{"internal/run/seedflags", "internal/check/evidence", "internal/check/fisher", "internal/check/names", "internal/crash/fingerprint", "internal/past/oldnames"}},
+	{name: "internal/store", floor: 6, imports: []string{"internal/run/seedflags", "internal/check/evidence", "internal/check/fisher", "internal/check/names", "internal/crash/fingerprint", "internal/past/oldnames", "internal/past/webassembly"}},
 	{name: "internal/past/oldnames", floor: 6, imports: []string{"checker", "internal/check/names"}}, // only the readers of files import it
 	{name: "internal/store/plaindata", floor: 6},
 	{name: "internal/store/night", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/explain", "internal/tools/shrink", "internal/past/oldnames"}},
@@ -216,7 +217,7 @@ var table = []room{
 	{name: "internal/crash/logs", floor: 6, imports: []string{"internal/crash/dump"}},
 	{name: "internal/bundle", floor: 6, imports: []string{"internal/run/origin", "internal/run/realfile", "internal/engine/program", "sim"}},
 
-	// The engine runs programs on the simulated Linux, which also serves WebAssembly programs. Package native never builds one.
+	// The engine runs programs on the simulated Linux. Package native never builds one.
 	{name: "internal/engine/linux internal/engine/linux/system", floor: 5, deterministic: true},
 	{name: "internal/engine/linux/files", floor: 5, deterministic: true, imports: []string{"internal/engine/linux", "raft/vfs", "internal/run/disk"}},
 	{name: "internal/engine/linux/sockets", floor: 5, deterministic: true, below: 4, imports: []string{"internal/engine/linux", "internal/report/sentences"}},
@@ -302,7 +303,7 @@ var table = []room{
 	// The example of docs/raft/your-own-raft.md is copied out of this module.
 	{name: "scenarios/naive", floor: 12, imports: []string{"raft", "raft/server", "scenarios", "cmd/simrun/cli"}},
 
-	{name: "internal/dev/guard internal/dev/testlevel internal/dev/browsertest internal/dev/grid internal/dev/speed", floor: testTool},
+	{name: "internal/dev/guard internal/dev/testlevel internal/dev/browsertest internal/dev/grid internal/dev/speed internal/dev/speed/examples", floor: testTool},
 	{name: "internal/dev/fixedseed internal/dev/pagetest", floor: testTool, imports: []string{"internal/dev/testlevel"}},
 	{name: "internal/dev/conformance", floor: testTool, below: 7, imports: []string{"cmd/simrun/cli"}},
 	{name: "internal/dev/vfstest", floor: testTool, imports: []string{"raft/vfs"}},

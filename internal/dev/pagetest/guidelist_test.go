@@ -27,10 +27,6 @@ const (
 
 // guides has the pages by their paths from the folder docs.
 var guides = map[string]guide{
-	"../scenarios/hosted/webassembly.md": {
-		replace: []string{"simrun-out/FILE-small.seed", "$(ls simrun-out/*.seed | head -n 1)"},
-		exits:   map[string]int{"--seeds 1-20": 1},
-	},
 	"reference/command.md": {isShort: true, replace: []string{"1-2000", "1-2", "--stop-at", "--seeds 1 --stop-at"}},
 	"ci/continuous-integration.md": {
 		prepare: repository + commit,
@@ -55,7 +51,7 @@ var guides = map[string]guide{
 	"start/install.md": {
 		prepare: repository + commit + "git tag v1.0.0 && .ci/release v1.0.0 . linux/amd64",
 		replace: []string{"VERSION", "v1.0.0"},
-		before:  map[string]string{"go get": localHost, "=../raftsim": "cd docs/counter", "-replace raftsim/scenarios": "cd simrun-tool"},
+		before:  map[string]string{"go get": localHost, "=../raftsim": "cd docs/counter"},
 		leftOut: map[string]string{"docker run": "it needs a Docker engine and a terminal"},
 	},
 	"reference/json-and-junit.md":  {isShort: true, exits: map[string]int{"canary": 1}},
@@ -90,7 +86,7 @@ var guides = map[string]guide{
 	"raft/your-own-state-machine.md":   {folder: "docs/counter", replace: []string{"10m", "10x"}},
 
 	"evidence/figures.md": {
-		replace: []string{"bench classic members reported library", "bench index", "bench classic --seeds", "bench index --seeds", "NAME", "Idle", "-count 3", "", "--rounds 5", "--rounds 1", "dev/speed", "dev/speed 'saved view'"},
+		replace: []string{"bench classic members reported library", "bench index", "bench classic --seeds", "bench index --seeds", "NAME", "Idle", "-count 3", "", "--rounds 5", "--rounds 1", "run ./internal/dev/speed", "run ./internal/dev/speed 'saved view'"},
 		leftOut: map[string]string{".ci/arm64": ".ci/nightly arm64 runs that script"},
 	},
 	"project/benchmarks.md": {replace: []string{"bench hkv ekv", "bench ekv/sendfirst"}},

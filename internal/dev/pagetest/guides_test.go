@@ -29,7 +29,7 @@ type guide struct {
 }
 
 // bareCommand matches the start of a command without "$ ".
-var bareCommand = regexp.MustCompile(`(?m)^    ((\w+=\S+ )*((worker/)?simrun(-hosted)?|sh|\.ci/\w+|go|git|cd|cp|mkdir|touch|sed|tar|sha256sum|export|jq|docker) )`)
+var bareCommand = regexp.MustCompile(`(?m)^    ((\w+=\S+ )*((worker/)?simrun|sh|\.ci/\w+|go|git|cd|cp|mkdir|touch|sed|tar|sha256sum|export|jq|docker) )`)
 
 // guideCommands returns the commands without "$ " of each page of the manual that has some, in blocks.
 func guideCommands(t *testing.T) map[string][][]command {

@@ -45,7 +45,7 @@ type page struct {
 var inline = regexp.MustCompile("`(\\$ |go\\s+(run|test|build|tool)\\s|simrun\\S*\\s)[^`]*`")
 
 // bare matches a command that lacks its "$ ".
-var bare = regexp.MustCompile(`^    (go (run|test|build|tool|install)|simrun|simrun-hosted) `)
+var bare = regexp.MustCompile(`^    (go (run|test|build|tool|install)|simrun) `)
 
 // listing matches a fence with its language and its text.
 var listing = regexp.MustCompile("(?ms)^```(go|toml|txtar)\r?\n(.*?)^```")

@@ -120,6 +120,8 @@ func declaredNames(t *testing.T, root string) map[string]bool {
 			return err
 		case entry.Name() == "internal", entry.Name() == "testdata":
 			return fs.SkipDir
+		case name == "scenarios/hosted/guest": // upgrading.md has the step for WebAssembly programs
+			return fs.SkipDir
 		case !strings.HasSuffix(name, ".go"), strings.HasSuffix(name, "_test.go"):
 			return nil
 		}

@@ -31,7 +31,6 @@ const (
 	ENOSPC          Errno = 28
 	ESPIPE          Errno = 29
 	EROFS           Errno = 30
-	EMLINK          Errno = 31
 	EPIPE           Errno = 32
 	EDOM            Errno = 33
 	ERANGE          Errno = 34
@@ -58,7 +57,6 @@ const (
 	ENOTCONN        Errno = 107
 	ETIMEDOUT       Errno = 110
 	ECONNREFUSED    Errno = 111
-	EHOSTUNREACH    Errno = 113
 	EALREADY        Errno = 114
 	EINPROGRESS     Errno = 115
 )

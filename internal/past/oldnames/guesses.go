@@ -55,7 +55,7 @@ func mayBeExit(old string, v checker.Violation) bool {
 	isOfSignal := strings.HasPrefix(v.Mark, "SIG")
 	switch {
 	case !strings.Contains(old, ": ") && !strings.HasSuffix(old, unknownReason) && !strings.HasPrefix(old, "SIG"):
-		// 42a42530 took the last line, and not the error. Programs in WebAssembly still have such marks.
+		// 42a42530 took the last line, and not the error. Files of WebAssembly programs also have such marks.
 		return isOfSignal || strings.Contains(v.Mark, ": ") || strings.HasSuffix(v.Mark, unknownReason)
 	case strings.Contains(old, ", opened "): // 6242ed6b had type arguments in its calls
 		return strings.Contains(old, "]") && strings.Contains(v.Mark, ", opened ")

@@ -137,7 +137,7 @@ type Skipped struct {
 	Why   string `json:"why"`
 }
 
-// groupMilestones has the counters of the situations that hosted programs report.
+// groupMilestones has the counters of the situations that real servers report.
 const groupMilestones = "milestones"
 
 func isSituation(group string) bool {

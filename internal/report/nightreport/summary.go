@@ -157,7 +157,7 @@ func (r *Report) broadEntries() (places []string) {
 	return places
 }
 
-// exemptionNamed does not find an exemption of a newer version.
+// exemptionNamed does not find an exemption that only another version has.
 func exemptionNamed(name string) (checker.Exemption, bool) {
 	for e := range checker.AllExemptions.All() {
 		if e.String() == name {

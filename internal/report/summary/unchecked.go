@@ -153,7 +153,6 @@ var excuses = map[checker.Exemption]string{
 	checker.ExemptExitOnFullDisk:   "exits on a full disk",
 	checker.ExemptExitOnDiskError:  "exits after a disk error",
 	checker.ExemptDamagedServer:    "a server with corrupted data",
-	checker.ExemptHungServer:       "a server whose disk hangs",
 	checker.ExemptRetiredServer:    "a removed server",
 	checker.ExemptLostVotes:        "terms after a wiped or corrupted disk",
 	checker.ExemptExitAllowed:      "permitted exits (while joining, may_exit, may_recover)",

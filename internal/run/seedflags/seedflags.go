@@ -30,26 +30,6 @@ func Read(text string) (flags []string) {
 	return flags
 }
 
-const variableFlag = "--env="
-
-// OfVariables returns the flags that remember the names of some environment variables.
-func OfVariables(names []string) (flags []string) {
-	for _, name := range names {
-		flags = append(flags, variableFlag+name)
-	}
-	return flags
-}
-
-// Variables returns the names that OfVariables has put into a seed file.
-func Variables(text string) (names []string) {
-	for _, flag := range Read(text) {
-		if name, ok := strings.CutPrefix(flag, variableFlag); ok && !strings.Contains(name, "=") {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
 // NeedsCluster wraps the error of a catalogue that gets a seed file for the servers of a cluster.toml or for Go tests, and has none.
 type NeedsCluster struct{ Err error }
 

@@ -152,7 +152,8 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 			return b, fmt.Errorf("cannot read this program to name its build: %w: name it with --build", err)
 		}
 	}
-	programs := fmt.Sprintf("%q %q", o.Build, o.Environment)
+	named := fmt.Sprintf("%q []", o.Build) // the hashes in older stores have these brackets
+	programs := named
 	var hosted, files, servers, withoutClients []string
 	for _, s := range cat.Scenarios() {
 		if build := programsOf(cat.Build(s.Name)); build != "" && !slices.Contains(hosted, build) {
@@ -177,12 +178,12 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 	switch len(files) {
 	case 0:
 	case len(cat.Scenarios()): // this program has no part of the system under test
-		b.Programs = fmt.Sprintf("%016x", xxhash.Sum64String(fmt.Sprintf("%q %q %q", o.Build, o.Environment, servers)))
+		b.Programs = fmt.Sprintf("%016x", xxhash.Sum64String(fmt.Sprintf("%s %q", named, servers)))
 	default:
 		b.Programs = fmt.Sprintf("%016x", hash.Sum64())
 	}
 	if len(withoutClients) == len(cat.Scenarios()) {
-		b.Servers = fmt.Sprintf("%016x", xxhash.Sum64String(fmt.Sprintf("%q %q %q", o.Build, o.Environment, withoutClients)))
+		b.Servers = fmt.Sprintf("%016x", xxhash.Sum64String(fmt.Sprintf("%s %q", named, withoutClients)))
 	}
 	fmt.Fprint(hash, strings.Join(files, " "))
 	if len(hosted) > 0 && o.Build == "" {

@@ -33,13 +33,12 @@ type Options struct {
 	Night   string    // "": the date, or the last night if this shard has not ended in it
 	Now     time.Time // the start
 	// Build replaces the hash of this program in the name of the build, if it is not "".
-	Build       string
-	Environment []string          // variables that belong to the build
-	Tested      string            // what the runs test, for the report
-	Setup       map[string]string // see store.Tally.Setup
-	SetupRun    store.Sighting    // the finding of that run
-	Control     *evidence.Control // may be nil
-	Every       time.Duration     // longest time between two checkpoints
+	Build    string
+	Tested   string            // what the runs test, for the report
+	Setup    map[string]string // see store.Tally.Setup
+	SetupRun store.Sighting    // the finding of that run
+	Control  *evidence.Control // may be nil
+	Every    time.Duration     // longest time between two checkpoints
 	// Random moves the seeds to a place that follows from the night and the build. So each night has
 	// other seeds, but its shards agree, also after a restart.
 	Random       bool

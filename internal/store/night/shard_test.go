@@ -49,7 +49,6 @@ func TestEachPartOfTheSystemChangesTheBuild(t *testing.T) {
 		Options
 	}{
 		{}, {hosted: "1"}, {hosted: "2"},
-		{Options: Options{Environment: []string{"MODE=1"}}},
 		{Options: Options{Build: "a"}}, {Options: Options{Build: "b"}}, {hosted: "1", Options: Options{Build: "a"}},
 	} {
 		b, err := buildOf(catalogue(t, "register", c.hosted), &c.Options)

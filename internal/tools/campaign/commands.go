@@ -20,7 +20,7 @@ type Hints struct {
 	Program string // the command-line program: "simrun"; "": none
 	Test    string // the Go test that runs its seeds: "go test ./scenarios -run Seeds"; "": none
 	// Call is the beginning of a shell command that starts Program, if that takes more than its
-	// name: "A=1 simrun-hosted --program ./node".
+	// name: "simrun --cluster ./etcd".
 	Call string
 }
 
@@ -119,14 +119,4 @@ func Quoted(s string) string {
 		return s
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
-
-// Inherited returns the words with which a shell command passes on some variables, which are NAME=VALUE. A value may be a
-// secret, so the words have only the names. The shell refuses the command if a variable is not set.
-func Inherited(variables []string) (words []string) {
-	for _, variable := range variables {
-		name, _, _ := strings.Cut(variable, "=")
-		words = append(words, name+`="${`+name+`?}"`)
-	}
-	return words
 }

@@ -41,7 +41,6 @@ known=known.toml # the list of known violations, if this file exists
 install=@INSTALL@ # a command that installs or builds what a checkout lacks, such as the binary of a server
 foreign_seeds=@FOREIGN_SEEDS@ # the jobs replay all seed files of the repository, unless their paths match this
 private= # private modules, as in GOPRIVATE: git.example.com/team
-bundled=@BUNDLED@ # false: each worker needs Go and the source
 bundle_days=7 # how long the bundle of a night is kept
 
 program=simrun-ci/@NAME@
@@ -73,7 +72,7 @@ build_program() {
 @BUILD@
 }
 
-from_source() { exec env @CALL@ "$@"; }
+from_source() { exec @CALL@ "$@"; }
 
 # become_simrun replaces its shell, so that signals reach the program.
 become_simrun() {
@@ -98,7 +97,7 @@ build() {
 		builder=with_race
 		compile with_race
 	fi
-	! "$bundled" || "$builder" bundle -o "$bundle"
+	"$builder" bundle -o "$bundle"
 	echo "$(build_sum) $(commit)" >"$built"
 	replay_seeds
 }

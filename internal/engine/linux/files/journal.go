@@ -80,15 +80,6 @@ func (c *change) inodes() [4]*inode { return [4]*inode{c.inode, c.unlinked, c.fr
 
 func (c *change) in(dir *inode) bool { return dir != nil && (c.from.dir == dir || c.to.dir == dir) }
 
-// covers reports whether a sync of one directory makes a change durable.
-func (fs *FS) covers(dir *inode, c *change) bool {
-	if fs.config.Model != Lenient {
-		return c.in(dir)
-	}
-	inside := func(s slot) bool { return s.dir != nil && s.dir.below(dir) }
-	return inside(c.from) || inside(c.to) || dir.below(c.inode)
-}
-
 // buildsOn reports whether c can be durable only together with an earlier change.
 func (fs *FS) buildsOn(c, earlier *change) bool {
 	about := func(s slot) bool { return s.dir != nil && (s == earlier.from || s == earlier.to) }

@@ -23,7 +23,7 @@ type syncing struct {
 
 // keeps reports whether a sync makes a change of names durable.
 func (s *syncing) keeps(fs *FS, c *change) bool {
-	return c.number <= s.upTo && (s.dir == nil || fs.covers(s.dir, c))
+	return c.number <= s.upTo && (s.dir == nil || c.in(s.dir))
 }
 
 // Sync is fsync(2), or fdatasync(2). It returns Later, and calls done when the sync has ended.

@@ -42,9 +42,6 @@ const (
 	unixSize  = 110
 )
 
-// Inet returns the address of a TCP or UDP socket.
-func Inet(ip netip.AddrPort) Address { return Address{Family: AF_INET, IP: ip} }
-
 // address returns an address in the family of k.
 func (k *Socket) address(ip netip.AddrPort) Address { return Address{Family: k.family, IP: ip} }
 

@@ -194,7 +194,7 @@ func (d descriptor) ReceiveFrom(p []byte, flags int) (int, Address, bool, linux.
 	var a Address
 	switch from := from.(type) {
 	case *sys.SockaddrInet4:
-		a = Inet(netip.AddrPortFrom(netip.AddrFrom4(from.Addr), uint16(from.Port)))
+		a = inet(netip.AddrPortFrom(netip.AddrFrom4(from.Addr), uint16(from.Port)))
 	case *sys.SockaddrInet6:
 		a = Address{Family: AF_INET6, IP: netip.AddrPortFrom(netip.AddrFrom16(from.Addr).Unmap(), uint16(from.Port))}
 	case *sys.SockaddrUnix:

@@ -27,8 +27,8 @@ const (
 // HasData reports whether a label is that of a TCP segment with data, or of its retransmission.
 func HasData(l network.Label) bool { return l.Kind == packetData || l.Kind == packetResent }
 
-// Kinds returns the names of the kinds of packets.
-func Kinds() []string {
+// kinds returns the names of the kinds of packets.
+func kinds() []string {
 	return []string{"connect", "accept", "data", "ack", "close", "reset", "resent", "probe", "datagram", "unreachable"}
 }
 
@@ -120,7 +120,7 @@ func (p *packet) label() network.Label {
 
 // Specs declares the disturbances of packets, with their words. It takes the place of network.Specs.
 func Specs() []sim.Spec {
-	specs := network.Specs(Kinds())
+	specs := network.Specs(kinds())
 	for i := range specs {
 		specs[i].Words = words
 	}

@@ -7,7 +7,6 @@ import (
 
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/run/stage"
-	"raftsim/network"
 	"raftsim/sim"
 )
 
@@ -21,13 +20,8 @@ type Config struct {
 	// Timer is the kind of the events with which the stack wakes itself. The machine passes them to Wake.
 	Timer uint8
 	// Sent is called at the end of each write to another machine. It may end the process. It may be nil.
-	Sent func(to sim.ProcID)
-	// Label may be nil. It names packets in another way than the package comment says. kind is a position in Kinds.
-	// number is that of the dial among all dials of its machine, from 1, or the port to which a datagram goes.
-	Label func(kind uint8, number uint64) network.Label
-	// SlowLoopback sends TCP segments within the machine through the network, too. So they take time.
-	SlowLoopback bool
-	Limited      linux.LimitationListener
+	Sent    func(to sim.ProcID)
+	Limited linux.LimitationListener
 
 	// SendBuffer is the first size, in bytes, of the send buffer of a connection with another machine. 0 stands for the largest.
 	SendBuffer int
@@ -209,31 +203,15 @@ func (s *Stack) noteOutside(ip netip.Addr) {
 func (s *Stack) transmit(to sim.ProcID, p *packet) {
 	switch links := &s.config.Run.Network; {
 	case s.off || to == 0:
-	case to == s.config.Proc && (!s.config.SlowLoopback || p.kind >= packetDatagram):
+	case to == s.config.Proc:
 		s.looped = p.append(binary.LittleEndian.AppendUint32(s.looped, uint32(headerSize+len(p.data))))
 	default:
-		links.Send(s.config.Proc, to, s.label(p), p.append(links.Buffer()))
+		links.Send(s.config.Proc, to, p.label(), p.append(links.Buffer()))
 	}
-}
-
-func (s *Stack) label(p *packet) network.Label {
-	if s.config.Label == nil {
-		return p.label()
-	}
-	number := uint64(p.dial)
-	if p.kind >= packetDatagram {
-		number = uint64(p.to.Port())
-	}
-	l := s.config.Label(p.kind, number)
-	l.Alias = p.position
-	return l
 }
 
 // nextDial returns the number of a new dial.
 func (s *Stack) nextDial(to netip.AddrPort) uint32 {
-	if s.config.Label != nil {
-		to = nowhere()
-	}
 	s.dials[to]++
 	return s.dials[to]
 }

@@ -85,7 +85,9 @@ func (w *world) pass(d time.Duration) {
 // soon is longer than a few round trips, and shorter than every timer.
 const soon = 10 * time.Millisecond
 
-func at(address string) Address { return Inet(netip.MustParseAddrPort(address)) }
+func inet(ip netip.AddrPort) Address { return Address{Family: AF_INET, IP: ip} }
+
+func at(address string) Address { return inet(netip.MustParseAddrPort(address)) }
 
 func (w *world) want(what string, got, want linux.Errno) {
 	w.t.Helper()

@@ -143,16 +143,27 @@ func whyEvents(events []explain.Event) (all []WhyEvent) {
 	return all
 }
 
-// summary returns what a record says about the result of its run.
-func summary(rec *record.Record) *Done {
+// notJudged returns a line for each exemption of a record. One that only another release has gets just its name.
+func notJudged(rec *record.Record) []string {
 	var used checker.Exemptions
+	others := slices.Clone(rec.Exemptions)
 	for e := range checker.AllExemptions.All() {
-		if slices.Contains(rec.Exemptions, e.String()) {
+		if at := slices.Index(others, e.String()); at >= 0 {
 			used.Add(e)
+			others = slices.Delete(others, at, at+1)
 		}
 	}
+	lines := campaign.NotJudged(used)
+	for _, name := range others {
+		lines = append(lines, "a rule was not checked ("+name+")")
+	}
+	return lines
+}
+
+// summary returns what a record says about the result of its run.
+func summary(rec *record.Record) *Done {
 	d := &Done{
-		Title: rec.Scenario + " seed " + scenarios.FormatSeed(rec.Seed), Verdict: rec.Verdict, Undecided: rec.Undecided, NotJudged: campaign.NotJudged(used),
+		Title: rec.Scenario + " seed " + scenarios.FormatSeed(rec.Seed), Verdict: rec.Verdict, Undecided: rec.Undecided, NotJudged: notJudged(rec),
 		Digest: scenarios.FormatDigest(rec.Digest), Steps: rec.Steps, End: int64(rec.End), FaultsEnd: int64(rec.FaultsEnd), Differs: -1, New: -1,
 		Broken: []Broken{}, Overrides: []string{}, File: rec.Case, ListedOnly: rec.ListedOperations, Processes: rec.Processes,
 		Dropped: rec.Dropped, WholeFrom: int64(rec.WholeFrom), WholeUntil: int64(rec.WholeUntil),
