@@ -260,7 +260,6 @@ var table = []room{
 	{name: "internal/servers/output", floor: 6, below: 5, imports: []string{"internal/crash/...", "internal/engine/native", "internal/servers/journal", "internal/servers/requests"}},
 	{name: "internal/servers/leaders", floor: 6, below: 5, imports: []string{"internal/servers/journal", "internal/servers/clusterfile"}},
 	{name: "internal/servers/holds", floor: 6, below: 5, imports: []string{"internal/servers/journal", "internal/servers/output", "internal/servers/nemesis", "internal/engine/native"}},
-	{name: "internal/servers/majority", floor: 6, below: 5, imports: []string{"internal/servers/clusterfile"}},
 	{name: "internal/servers/losses", floor: 6, below: 5, imports: []string{"internal/crash/...", "internal/engine/linux/files", "internal/engine/native", "internal/servers/history"}},
 	{name: "internal/servers/exits", floor: 6, below: 5, imports: []string{
 		"internal/crash/...", "internal/engine/linux/...", "internal/engine/native",

@@ -35,12 +35,12 @@ func (h host) MayStop() bool { return h.world.MayStop(h.Proc) }
 func (h host) Queue(timed []sim.Disturbance) { h.world.queue(timed) }
 
 func (h host) PausesChild(child *native.Process, length time.Duration) {
-	h.world.majority.HoldUp(h.Proc, length)
+	h.holdUp(length)
 	h.life.watch.Skip(length)
 	h.interruptCalls(child)
 }
 
 func (h host) KillsChild(child *native.Process) {
 	h.life.watch.LoseChild(child)
-	h.world.majority.Unsettle(0)
+	h.world.majority.unsettle(0)
 }

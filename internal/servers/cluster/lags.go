@@ -17,7 +17,7 @@ func (n *node) beginLag(length time.Duration) {
 	w := n.world
 	until := min(w.stage.Kernel.Now().Add(length), sim.Time(w.config.Window))
 	n.lag = lag{until: until, last: until, connections: map[sim.ProcID]uint64{}}
-	w.majority.Unsettle(2 * length)
+	w.majority.unsettle(2 * length)
 }
 
 // lagsBehind lets a packet arrive after the lag of its connection, and reports whether it did.

@@ -74,7 +74,7 @@ func (p *player) countOutage(hasVerdict bool) {
 
 // awaitWholeCluster reports whether all servers work, and have responded to a read and a write.
 func (p *player) awaitWholeCluster() bool {
-	if p.minorities.isOver || p.majority.HasLastingExcuse() {
+	if p.minorities.isOver || p.hasLastingExcuse() {
 		return false
 	}
 	p.restoreCalm()
@@ -98,8 +98,8 @@ func (p *player) presumeReady() {
 
 // worksWithout reports whether all servers outside a side are ready, reach each other, and have no excuse.
 func (p *player) worksWithout(side faults.Side) bool {
-	hindered := faults.SideOf(p.stage.Servers...) &^ side &^ faults.SideOf(p.majority.Connected()...)
-	return hindered == 0 && !p.majority.HasLastingExcuse()
+	hindered := faults.SideOf(p.stage.Servers...) &^ side &^ faults.SideOf(p.connected()...)
+	return hindered == 0 && !p.hasLastingExcuse()
 }
 
 // beginOutage takes a server out, and as many of the next ones as its kind can do without.

@@ -54,7 +54,7 @@ func (p *player) playSeries() {
 	p.workload.EndDirection()
 	p.playing = nil
 	p.keepWindowOpen(time.Millisecond)
-	p.majority.Unsettle(0)
+	p.majority.unsettle(0)
 }
 
 func (p *player) playLine(line sim.Disturbance) {
@@ -102,7 +102,7 @@ func (p *player) hasEnded() bool {
 func (p *player) wait(most time.Duration, happened func() bool) bool {
 	p.awaited = happened
 	defer func() { p.awaited = nil }()
-	p.majority.Unsettle(0)
+	p.majority.unsettle(0)
 	for _, n := range p.nodes {
 		n.worked = 0 // it is not the fault of the servers if the clients have asked nothing
 	}

@@ -48,7 +48,7 @@ func (n *node) terminate(down time.Duration) {
 	}
 	w.counts.terms++
 	n.life.stopping, n.life.down, n.life.ready = true, down, false
-	w.majority.Unsettle(0)
+	w.majority.unsettle(0)
 	w.note(n.Proc, kind.Signalled, "gets SIGTERM", "signal", "SIGTERM", "mark", 1)
 	w.holds.Did(n.Proc, "got SIGTERM")
 	n.life.process.Signal(native.SIGTERM)

@@ -184,7 +184,7 @@ func (t *stopTrial) outlivesInView(length time.Duration) bool {
 // awaitExit takes away one reason to wait after the other: the faults, the clients and old connections, the peers, jobs, and long timers.
 func (t *stopTrial) awaitExit(calm *calmStop, hasOutage bool) *checker.Violation {
 	w := t.world
-	held := time.Duration(max(w.majority.HeldUntil(t.Proc), sim.Time(w.config.Window)) - w.stage.Kernel.Now())
+	held := time.Duration(max(w.node(t.Proc).absence.heldUntil, sim.Time(w.config.Window)) - w.stage.Kernel.Now())
 	if !t.outlives(max(held, 0) + grace(w.file)) {
 		return nil
 	}
