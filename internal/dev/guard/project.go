@@ -265,7 +265,6 @@ var table = []room{
 		"internal/crash/...", "internal/engine/linux/...", "internal/engine/native",
 		"internal/servers/clusterfile", "internal/servers/journal", "internal/servers/losses", "internal/servers/output",
 	}},
-	{name: "internal/servers/children", floor: 6, below: 5, imports: []string{"internal/crash/dump", "internal/engine/native", "internal/servers/journal", "internal/servers/nemesis"}},
 	{name: "internal/servers/steps", floor: 6, below: 5, imports: []string{
 		"internal/engine/cache", "internal/servers/clusterfile", "internal/servers/exits", "internal/servers/journal", "internal/servers/output", "internal/servers/requests",
 		"internal/crash/logs", "internal/engine/linux/...", "internal/engine/native",

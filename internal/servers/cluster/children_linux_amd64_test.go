@@ -12,7 +12,6 @@ import (
 
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
-	"raftsim/internal/servers/children"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/exits"
 	"raftsim/internal/servers/nemesis"
@@ -70,7 +69,7 @@ func TestFaultsHitOneChild(t *testing.T) {
 	play(t, careless, writes, restart).ends(t, "", "")
 	r := play(t, careless, writes, restart, late)
 	r.ends(t, "LIN/not-linearizable", "")
-	r.first(t, "n1", children.KindKilled, "server[102]")
+	r.first(t, "n1", kindChildKilled, "server[102]")
 	r.first(t, "n1", kind.Log, "server[102]: saving")
 	play(t, server("careless", `except = ["kill"]`, ""), writes, "power-at n1 #0 = at 300ms for 10ms", late).ends(t, "", "")
 
@@ -86,7 +85,7 @@ func TestFaultsHitOneChild(t *testing.T) {
 
 	r = play(t, careless, writes, "pause-child n1 #0 = at 40ms for 300ms child 1")
 	r.ends(t, "", "")
-	if paused := r.first(t, "n1", exits.KindChildEnded, "server[102]").At - r.first(t, "n1", children.KindPaused, "server[102]").At; time.Duration(paused) < 300*time.Millisecond {
+	if paused := r.first(t, "n1", exits.KindChildEnded, "server[102]").At - r.first(t, "n1", kindChildPaused, "server[102]").At; time.Duration(paused) < 300*time.Millisecond {
 		t.Errorf("the child ends %v after the start of its pause", time.Duration(paused))
 	}
 }
@@ -161,8 +160,8 @@ func TestSeedsHitChildrenAndRepeat(t *testing.T) {
 		}
 		r := recorded(t, cat, c)
 		r.ends(t, "", "")
-		kills += len(r.events("n1", children.KindKilled, ""))
-		pauses += len(r.events("n1", children.KindPaused, ""))
+		kills += len(r.events("n1", kindChildKilled, ""))
+		pauses += len(r.events("n1", kindChildPaused, ""))
 		listed := cat.ExplicitOperations(c, mustRun(t, runner, c, scenarios.RunOptions{Record: true, RecordCalm: true}).Recorded)
 		if mustRun(t, runner, listed, scenarios.RunOptions{}).Digest != r.Digest {
 			t.Errorf("seed %d: the explicit case has another run", seed)
@@ -198,7 +197,7 @@ func TestProcessesAreTreatedAsOnLinux(t *testing.T) {
 func TestSeedsFindWhatOnlyLinuxDoesToProcesses(t *testing.T) {
 	server := serverWithChildren(t)
 	for _, row := range []struct{ mode, fault, event string }{
-		{"stale", "power", kindSameID}, {"polls", "pause", kindInterrupted}, {"locks", "kill", children.KindKilled},
+		{"stale", "power", kindSameID}, {"polls", "pause", kindInterrupted}, {"locks", "kill", kindChildKilled},
 	} {
 		cat := catalogueOf(t, server(row.mode, "", fmt.Sprintf("survives = [%q]", row.fault)))
 		runner, isFound := scenarios.NewRunner(cat), false
@@ -231,7 +230,7 @@ func TestServerIsSparedAfterTheKillOfACaller(t *testing.T) {
 	kill := fmt.Sprintf("kill-caller n1 #%d = at 0s for ", nemesis.OrdinalOf(nemesis.HashOf(nemesis.HashStart, "renameat of snapshot")))
 	for length, want := range map[string]int{"100ms": 2, "500ms": 1} {
 		r := play(t, locks, writes, restart, kill+length)
-		r.first(t, "n1", children.KindKilled, "before renameat of snapshot")
+		r.first(t, "n1", kindChildKilled, "before renameat of snapshot")
 		if got := len(r.events("n1", kind.Started, "")); got != want {
 			t.Errorf("spared for %s, the server starts %d times", length, got)
 		}

@@ -4,7 +4,6 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/machinecopy"
 	"raftsim/internal/run/stage"
-	"raftsim/internal/servers/children"
 	"raftsim/internal/servers/requests"
 )
 
@@ -13,7 +12,7 @@ func (w *world) copyServers() (all []machinecopy.Machine) {
 	for _, n := range w.servers() {
 		m := machinecopy.Machine{Name: stage.NameOf(n.Proc), Status: "is down", Files: n.copyFiles()}
 		if n.up() {
-			m.Status, m.Goroutines, m.OpenLine = "runs", children.CopyStacks(n.life.process), n.life.output.OpenLine()
+			m.Status, m.Goroutines, m.OpenLine = "runs", n.life.copyStacks(), n.life.output.OpenLine()
 			if n.held > 0 || n.Paused() {
 				m.Status = "is paused"
 			}
