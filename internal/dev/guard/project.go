@@ -265,9 +265,8 @@ var table = []room{
 		"internal/crash/...", "internal/engine/linux/...", "internal/engine/native",
 		"internal/servers/clusterfile", "internal/servers/journal", "internal/servers/losses", "internal/servers/output",
 	}},
-	{name: "internal/servers/steps", floor: 6, below: 5, imports: []string{
-		"internal/engine/cache", "internal/servers/clusterfile", "internal/servers/exits", "internal/servers/journal", "internal/servers/output", "internal/servers/requests",
-		"internal/crash/logs", "internal/engine/linux/...", "internal/engine/native",
+	{name: "internal/servers/firstdisk", floor: 6, imports: []string{
+		"sim", "internal/engine/cache", "internal/engine/linux/...", "internal/engine/native", "internal/servers/clusterfile", "internal/servers/exits", "internal/servers/output",
 	}},
 	{name: "internal/servers/bulkcost", floor: 6, imports: []string{"sim", "internal/servers/clusterfile"}},
 	{name: "internal/servers/unreached", floor: 6, imports: []string{"internal/check/evidence", "internal/engine/native", "internal/engine/program", "internal/servers/clusterfile"}},

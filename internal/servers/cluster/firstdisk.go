@@ -4,19 +4,21 @@ package cluster
 
 import (
 	"fmt"
+	"hash/fnv"
+	"slices"
 
 	"raftsim/internal/engine/linux/system"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/steps"
+	"raftsim/internal/servers/firstdisk"
 )
 
 // prepareDisks runs those commands for some servers. One command can use what the earlier ones have captured for any server.
 func (w *world) prepareDisks(servers ...*node) {
 	for _, n := range servers {
 		n.made = nil
-		w.steps.NewDisk(n.Proc)
+		n.steps = stepProgress{}
 		n.disks++
 	}
 	for _, s := range w.file.Steps {
@@ -25,25 +27,31 @@ func (w *world) prepareDisks(servers ...*node) {
 				continue
 			}
 			if err := n.runAlone(s); err != nil {
-				w.fail(n.Proc, fmt.Errorf("%s has failed: %w", w.steps.NameOf(s), err))
+				w.fail(n.Proc, fmt.Errorf("%s has failed: %w", w.nameOfStep(s), err))
 			}
 		}
 	}
 }
 
-func (n *node) runAlone(s *clusterfile.Step) (err error) {
+func (n *node) runAlone(s *clusterfile.Step) error {
 	w := n.world
 	n.noteSetup(s)
 	binary := n.binaryOf(s)
+	seed := fnv.New64a()
+	fmt.Fprintln(seed, n.Proc, n.disks, slices.Index(w.file.Steps, s))
 	alone := native.Alone{
-		Args: n.expandAll(s.Args), Env: n.withUsualEnv(n.envOfStep(s)), Hostname: stage.NameOf(n.Proc), Date: w.file.Date,
+		Seed: seed.Sum64(), Args: n.expandAll(s.Args), Env: n.withUsualEnv(n.envOfStep(s)), Hostname: stage.NameOf(n.Proc), Date: w.file.Date,
 		Patience: w.system.patience, User: n.user(), UserName: n.role.User, Homes: n.homes(),
 	}
-	n.made, err = w.steps.RunAlone(steps.Command{
-		Step: s, Server: n.Proc, Disks: n.disks, Program: binary, Machine: alone, Given: n.filesOfTable(), Made: n.made,
+	disk, err := w.system.firstDisks.Run(firstdisk.Command{
+		Step: s, Server: n.Proc, Program: binary, Machine: alone, Given: n.filesOfTable(), Made: n.made,
 		Advice: func() string { return w.system.StartAdvice(binary) },
-	}, &w.system.firstDisks)
-	return err
+	})
+	if err != nil {
+		return err
+	}
+	n.made = disk.Made
+	return w.steps.capture(s, n.Proc, &disk.Printed)
 }
 
 // putMade gives the disk of a server those files. They go with it.

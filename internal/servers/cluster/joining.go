@@ -19,7 +19,7 @@ import (
 func (w *world) startWaiting() {
 	for _, n := range w.nodes {
 		waitsForLeader := n.followsLeader() && !w.hasHadLeader
-		if !n.begun && !waitsForLeader && !slices.ContainsFunc(w.nodes, n.waitsFor) && (!n.isClient() || w.steps.IsSetUp()) && n.lacksCapture() == nil {
+		if !n.begun && !waitsForLeader && !slices.ContainsFunc(w.nodes, n.waitsFor) && (!n.isClient() || w.isSetUp()) && n.lacksCapture() == nil {
 			n.begun = true
 			n.ScheduleRestart(w.pauseForJoin())
 		}

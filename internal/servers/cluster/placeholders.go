@@ -33,7 +33,7 @@ func (n *node) renewFiles() {
 func (n *node) place() clusterfile.Place {
 	w := n.world
 	return clusterfile.Place{
-		Proc: n.Proc, Servers: w.file.Lineup(w.config.Servers), Settings: w.file.Settings, Values: w.values, Release: n.release(), Joined: !n.joining(), Captured: w.steps.Captured(),
+		Proc: n.Proc, Servers: w.file.Lineup(w.config.Servers), Settings: w.file.Settings, Values: w.values, Release: n.release(), Joined: !n.joining(), Captured: w.steps.captured,
 	}
 }
 

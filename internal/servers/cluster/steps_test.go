@@ -9,7 +9,6 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/steps"
 )
 
 // toolBinary is testdata/joiner/tool, after the first test that needs it.
@@ -73,7 +72,7 @@ args = ["-tell=${name}"]
 			t.Errorf("%s has got %s %d times, want %d", want.server, want.note, got, want.times)
 		}
 	}
-	if got := len(r.events("n3", steps.Kind, "(its command ran on c30, without the disk of n3)")); got != 1 {
+	if got := len(r.events("n3", kindStep, "(its command ran on c30, without the disk of n3)")); got != 1 {
 		t.Errorf("%d steps of n3 name their machine, want only the command", got)
 	}
 }
@@ -83,7 +82,7 @@ func TestACommandThatAlwaysFailsIsQuoted(t *testing.T) {
 	r := play(t, s)
 	r.ends(t, "LIVE/server-not-ready", "lookup nowhere")
 	const most = 60 // one for each timeout, and the first quick ones
-	if attempts := len(r.events("n1", steps.Kind, "")); attempts > most {
+	if attempts := len(r.events("n1", kindStep, "")); attempts > most {
 		t.Errorf("n1 has had %d attempts", attempts)
 	}
 }

@@ -14,11 +14,11 @@ import (
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/exits"
 	"raftsim/internal/servers/experiments"
+	"raftsim/internal/servers/firstdisk"
 	"raftsim/internal/servers/leaders"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/programs"
 	"raftsim/internal/servers/scope"
-	"raftsim/internal/servers/steps"
 	"raftsim/internal/servers/workload"
 	"raftsim/internal/servers/workplan"
 	"raftsim/network"
@@ -31,7 +31,7 @@ type System struct {
 	*programs.Set
 
 	patience    time.Duration // see native.Config; only tests set it
-	firstDisks  steps.FirstDisks
+	firstDisks  firstdisk.Kept
 	experiments experiments.Cache
 }
 

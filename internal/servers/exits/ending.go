@@ -171,6 +171,14 @@ func How(exit native.Exit) string {
 	return fmt.Sprintf("exit code %d", exit.Code)
 }
 
+// FailureOfCommand says how the command of a step has ended, and what it has printed last.
+func FailureOfCommand(exit native.Exit, printed string) string {
+	const lastLetters = 200
+	signal, printed := logs.ReportedSignal(printed)
+	how, letters := cmp.Or(signal, How(exit)), []rune(printed)
+	return fmt.Sprintf("%s after: %s", how, string(letters[max(0, len(letters)-lastLetters):]))
+}
+
 // endingOf reads the output of a Go program that has ended. age and timeout are those of logs.CauseOf.
 func endingOf(exit native.Exit, output string, age func(later int) time.Duration, timeout time.Duration) ending {
 	how := How(exit)

@@ -1,13 +1,11 @@
-package steps
-
-// A command before a first start runs alone, outside the time of the run, so no fault meets it. The disk of its server gets the
-// files that it has written.
+// Package firstdisk runs the command of a step before a first start, and keeps its result. Such a command runs alone, outside the
+// time of the run, so no fault meets it. The disk of its server gets the files that it has written.
+package firstdisk
 
 import (
 	"cmp"
 	"errors"
 	"fmt"
-	"hash/fnv"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +14,7 @@ import (
 	"raftsim/internal/engine/linux/system"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/exits"
 	"raftsim/sim"
 )
 
@@ -28,9 +27,8 @@ const permissions = 0o7777
 type Command struct {
 	Step    *clusterfile.Step
 	Server  sim.ProcID
-	Disks   uint64 // that the server has had, with this one
 	Program *native.Binary
-	Machine native.Alone // RunAlone adds the seed, the limit, the files and the output
+	Machine native.Alone // Run adds the limit, the files and the output
 
 	Given []system.File // by the key files
 	Made  []system.File // by the earlier commands
@@ -38,34 +36,22 @@ type Command struct {
 	Advice func() string
 }
 
-// RunAlone runs a command, and keeps what it captures. It returns the files that all commands so far have made.
-func (s *Schedule) RunAlone(c Command, kept *FirstDisks) ([]system.File, error) {
-	seed := fnv.New64a()
-	fmt.Fprintln(seed, c.Server, c.Disks, slices.Index(s.file.Steps, c.Step))
-	c.Machine.Seed = seed.Sum64()
-	disk, err := kept.result(c)
-	if err != nil {
-		return nil, err
-	}
-	return disk.made, s.capture(c.Step, c.Server, &disk.printed)
-}
-
-func (c Command) run(disk *firstDisk) error {
+func (c Command) run(disk *Disk) error {
 	var unkept error
 	alone := c.Machine
-	alone.Limit, alone.Output, alone.ErrorOutput = c.Step.Timeout, &disk.printed, disk.printed.AddError
+	alone.Limit, alone.Output, alone.ErrorOutput = c.Step.Timeout, &disk.Printed, disk.Printed.AddError
 	for _, f := range slices.Concat(c.Given, c.Made) {
 		alone.Files = append(alone.Files, native.File{Name: f.Path, Content: []byte(f.Text), Mode: f.Mode & permissions})
 	}
-	alone.Ended = func(left native.Remains) { disk.made, unkept = madeOn(left, c.Given) }
+	alone.Ended = func(left native.Remains) { disk.Made, unkept = madeOn(left, c.Given) }
 	exit, _, err := alone.Run(c.Program)
 	if err := cmp.Or(err, exit.Err); err != nil {
 		return err
 	}
-	if c.Step.Accepts(exit, disk.printed.String()) {
+	if c.Step.Accepts(exit, disk.Printed.String()) {
 		return unkept
 	}
-	failure := strconv.Quote(failureOfCommand(exit, disk.printed.String()))
+	failure := strconv.Quote(exits.FailureOfCommand(exit, disk.Printed.String()))
 	if advice := c.Advice(); advice != "" {
 		failure += ". " + advice
 	}

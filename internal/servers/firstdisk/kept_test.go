@@ -1,4 +1,4 @@
-package steps
+package firstdisk
 
 import (
 	"testing"
@@ -40,7 +40,7 @@ func TestEachInputOfACommandChangesItsKey(t *testing.T) {
 }
 
 func TestOnlyTheFirstVariantsUseTheCache(t *testing.T) {
-	var kept FirstDisks
+	var kept Kept
 	for range 2 {
 		for variant := range byte(2 * mostVariants) {
 			if got := kept.mayCache(slot{}, inputs{variant}); got != (variant < mostVariants) {

@@ -1,4 +1,4 @@
-package steps
+package firstdisk
 
 // The seed of a run has no part in the result of a command before a first start. So later runs take it from memory, and later
 // commands of simrun take it from the user's cache.
@@ -25,10 +25,10 @@ const (
 	mostCachedBytes = 1 << 30
 )
 
-// FirstDisks keeps the results of the commands of binaries. Several runs may use it at once.
-type FirstDisks struct {
+// Kept keeps the results of the commands of binaries. Several runs may use it at once.
+type Kept struct {
 	lock   sync.Mutex
-	last   map[slot]firstDisk
+	last   map[slot]Disk
 	cached map[slot][]inputs // the variants that use the cache
 }
 
@@ -40,10 +40,11 @@ type slot struct {
 // inputs is a hash of all that the result of a command depends on, apart from the build of raftsim, which the cache adds.
 type inputs [sha256.Size]byte
 
-type firstDisk struct {
+// Disk is the result of a command.
+type Disk struct {
+	Made    []system.File // by all commands so far
+	Printed output.Printed
 	inputs  inputs
-	made    []system.File
-	printed output.Printed
 }
 
 func (c Command) inputs() inputs {
@@ -58,8 +59,8 @@ func (c Command) inputs() inputs {
 	return inputs(hash.Sum(nil))
 }
 
-// result runs a command, unless its result is kept.
-func (k *FirstDisks) result(c Command) (disk firstDisk, err error) {
+// Run runs a command, unless its result is kept.
+func (k *Kept) Run(c Command) (disk Disk, err error) {
 	if c.Program.Binary == "" { // a program in Go counts its coverage in each run
 		err = c.run(&disk)
 		return disk, err
@@ -75,35 +76,35 @@ func (k *FirstDisks) result(c Command) (disk firstDisk, err error) {
 		entry = cache.EntryOf[[]system.File]("disk", disk.inputs)
 	}
 	if made := entry.Load(); made != nil {
-		disk.made = *made
+		disk.Made = *made
 	} else {
 		if err := c.run(&disk); err != nil {
 			return disk, err
 		}
-		entry.Save(&disk.made)
+		entry.Save(&disk.Made)
 		entry.LimitKind(mostCachedBytes)
 	}
 	k.keep(place, disk)
 	return disk, nil
 }
 
-func (k *FirstDisks) lastOf(place slot) firstDisk {
+func (k *Kept) lastOf(place slot) Disk {
 	k.lock.Lock()
 	defer k.lock.Unlock()
 	return k.last[place]
 }
 
-func (k *FirstDisks) keep(place slot, disk firstDisk) {
+func (k *Kept) keep(place slot, disk Disk) {
 	k.lock.Lock()
 	defer k.lock.Unlock()
 	if k.last == nil {
-		k.last = map[slot]firstDisk{}
+		k.last = map[slot]Disk{}
 	}
 	k.last[place] = disk
 }
 
 // mayCache reports whether a variant is among the first ones of its slot.
-func (k *FirstDisks) mayCache(place slot, variant inputs) bool {
+func (k *Kept) mayCache(place slot, variant inputs) bool {
 	k.lock.Lock()
 	defer k.lock.Unlock()
 	if k.cached == nil {
