@@ -268,7 +268,6 @@ var table = []room{
 	{name: "internal/servers/firstdisk", floor: 6, imports: []string{
 		"sim", "internal/engine/cache", "internal/engine/linux/...", "internal/engine/native", "internal/servers/clusterfile", "internal/servers/exits", "internal/servers/output",
 	}},
-	{name: "internal/servers/bulkcost", floor: 6, imports: []string{"sim", "internal/servers/clusterfile"}},
 	{name: "internal/servers/unreached", floor: 6, imports: []string{"internal/check/evidence", "internal/engine/native", "internal/engine/program", "internal/servers/clusterfile"}},
 	{name: "internal/servers/defects", floor: 6, imports: []string{"checker", "internal/check/names", "internal/engine/build", "internal/engine/program"}},
 	{name: "internal/servers/experiments", floor: 6, below: 5, imports: []string{

@@ -1,23 +1,21 @@
 package cluster
 
 import (
-	"cmp"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/bulk"
-	"raftsim/internal/servers/bulkcost"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/sim"
 )
 
-// This file gives the clients of package bulk their machines. Package bulkcost bounds their work.
+// This file gives the clients of package bulk their machines. bulkcost.go bounds their work.
 
 // bulkMachines is the state of that.
 type bulkMachines struct {
 	clients  []*node
-	budget   *bulkcost.Budget
+	budget   bulkBudget
 	lateJump time.Duration // see jumpTime
 	jumps    uint64        // that have moved the clocks
 	skipped  time.Duration // by these
@@ -26,36 +24,17 @@ type bulkMachines struct {
 
 func (w *world) bulkConfig() bulk.Config {
 	keys := nemesis.WithKeysOf(w.file, w.config.Overrides)
-	w.bulk.budget = bulkcost.New(bulkcost.Config{
-		Kernel: &w.stage.Kernel, Kilobytes: w.kilobytes, IsLifted: keys.AsksForBulkWrites(),
-	})
+	w.bulk.budget.isLifted = keys.AsksForBulkWrites()
 	return bulk.Config{
 		IsWanted: keys.AsksForBulkWrites(), IsOff: keys.BulkWrites() == 0, Bytes: int(keys.Snapshots.BulkBytes),
 		Reached:     func(stage bulk.Stage) { w.queue(w.nemesis.BulkReached(stage)) },
-		IsTooCostly: w.bulk.budget.WritesCostTooMuch, ReadsCostTooMuch: w.bulk.budget.ReadsCostTooMuch,
-	}
-}
-
-// kilobytes is a bulkcost.Config.Kilobytes.
-func (w *world) kilobytes() (sum uint64) {
-	for _, n := range w.servers() {
-		sum += n.Disk.Stats().BytesWritten >> 10
-		sum += n.sockets.BytesSent >> 10
-	}
-	return sum
-}
-
-// limitCost follows each turn of a process, and ends a run at its last limit.
-func (w *world) limitCost() {
-	if why := w.bulk.budget.Excess(); why != "" && !w.closing {
-		w.cutOff = cmp.Or(w.cutOff, why)
-		w.finish()
+		IsTooCostly: w.writesCostTooMuch, ReadsCostTooMuch: w.readsCostTooMuch,
 	}
 }
 
 // beginBulk takes a line "bulk". Its clients get their machines only now, so other runs pay nothing for them.
 func (w *world) beginBulk(v sim.Value) {
-	w.bulk.budget.Open(v)
+	w.openBudget(v)
 	wanted := w.workload.Bulk.Begin(bulk.Line{Writes: v.N, Over: time.Duration(v.For)})
 	if w.programs.ForBulkWrites() != nil {
 		wanted = min(wanted, bulk.FewClients+1)
