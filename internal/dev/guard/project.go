@@ -249,7 +249,7 @@ var table = []room{
 	}},
 	{name: "internal/servers/workload", floor: 6, below: 5, imports: []string{
 		"internal/engine/linux", "internal/crash/logs", "internal/servers/requests", "internal/servers/workplan", "internal/servers/messages",
-		"internal/servers/history", "internal/servers/judge", "internal/servers/support", "internal/servers/bulk",
+		"internal/servers/history", "internal/servers/journal", "internal/servers/judge", "internal/servers/support", "internal/servers/bulk",
 	}},
 	{name: "internal/servers/grpcclient", floor: 6, imports: []string{"internal/engine/build", "internal/run/tether", "internal/servers/requests", "sim"}},
 	{name: "internal/servers/clusterfile", floor: 6, below: 6, imports: []string{"internal/servers/grpcclient", "internal/servers/requests", "internal/servers/workplan", "internal/servers/messages", "internal/servers/bulk", "internal/crash/logs"}},

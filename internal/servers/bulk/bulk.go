@@ -89,10 +89,9 @@ type Host struct {
 	ClientsOwe    func() bool // the others have yet to end their final operations
 	Gone          func(server sim.ProcID) bool
 	LacksMajority func() bool
-	Faults        func() uint64                              // so far
-	Sends         func(client sim.ProcID) uint64             // its writes to other machines so far
-	IsSilentSince func(client sim.ProcID, sends uint64) bool // a result of Sends
-	Listens       func() bool                                // to Note
+	Faults        func() uint64                  // so far
+	Sends         func(client sim.ProcID) uint64 // its writes to other machines so far
+	Listens       func() bool                    // to Note
 	Note          func(who sim.ProcID, kind, text string, values ...any) (event uint64)
 }
 
@@ -361,7 +360,7 @@ func (ch *Writers) takeOutcome(c *Writer, m *messages.Message) {
 		c.op.outcome, c.failures = history.Answered, 0
 		ch.responses++
 	case "failed":
-		c.op.outcome, c.op.isUnsent = history.Failed, ch.host.IsSilentSince(c.process, c.sends)
+		c.op.outcome, c.op.isUnsent = history.Failed, ch.host.Sends(c.process) == c.sends
 	}
 	if c.op.outcome != history.Answered {
 		c.failures++

@@ -143,8 +143,8 @@ func (w *world) hasServedSinceWaits() bool {
 	return true
 }
 
-// waitOfOperation is workload.Config.WaitOf.
-func (w *world) waitOfOperation(client sim.ProcID) string {
+// WaitOfOperation implements workload.Cluster.
+func (w *world) WaitOfOperation(client sim.ProcID) string {
 	n := w.node(client)
 	if !n.up() {
 		return ""

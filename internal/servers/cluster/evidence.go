@@ -34,7 +34,7 @@ func (w *world) evidence() evidence.Counts {
 			c.WithBinary |= evidence.One(b.Binary != "")
 		}
 	}
-	begun := w.struckFamilies()
+	begun := w.StruckFamilies()
 	for i, count := range w.felt() {
 		name, struck := nemesis.Families[i].Name, formed && count > w.struckBefore[i]
 		if struck || c.WithFaults > 0 && slices.Contains(w.file.Survives, name) && obstacle(w.file, name) == "" {
@@ -50,7 +50,7 @@ func (w *world) evidence() evidence.Counts {
 	if c.WithFaults > 0 {
 		addUntestable(w.built, &c)
 	} else {
-		c.Disturbed, c.UnreadEnds = evidence.One(w.faultsSoFar() > 0), w.workload.UnreadEnds()
+		c.Disturbed, c.UnreadEnds = evidence.One(w.FaultsSoFar() > 0), w.workload.UnreadEnds()
 		for _, fault := range w.counts.spared {
 			c.Unfelt.Add(fault.Name+" (the key except spares its server)", 1)
 		}

@@ -73,7 +73,7 @@ func (n *node) joining() bool { return !n.wasReady || !n.world.workload.Serves()
 // asks reports whether a client sends its operations to a server.
 func (n *node) asks(server *node) bool { return n.role.Ask == nil || n.role.Ask == server.role }
 
-// asked is a workload.Config.Asked.
+// asked returns the servers to which a client sends its operations.
 func (w *world) asked(client sim.ProcID) (ids []sim.ProcID) {
 	for _, s := range w.servers() {
 		if w.node(client).asks(s) {

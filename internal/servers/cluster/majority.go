@@ -84,7 +84,7 @@ func (w *world) hasLostMember() bool { return len(w.memberships) > 0 }
 var lastingFamilies = []string{"messages", "clock", "full-disk", "failed-sync", "read-error", "rot"}
 
 func (w *world) hasLastingFault() bool {
-	return slices.ContainsFunc(w.struckFamilies(), func(name string) bool { return slices.Contains(lastingFamilies, name) })
+	return slices.ContainsFunc(w.StruckFamilies(), func(name string) bool { return slices.Contains(lastingFamilies, name) })
 }
 
 // connected returns working servers without a cut among them or to a client. It leaves out those with the most cuts first.

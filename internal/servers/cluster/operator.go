@@ -119,11 +119,6 @@ func (w *world) adviseOnRemove(all []checker.Violation) {
 	}
 }
 
-// waitsToOperate keeps the table [operator] from changing a cluster that has yet to form.
-func (w *world) waitsToOperate(client sim.ProcID) bool {
-	return w.node(client).role == w.file.Operator && !w.window.formed()
-}
-
 func argumentWords(args []string) string {
 	if len(args) == 0 {
 		return ""

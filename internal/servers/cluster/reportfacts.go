@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/history"
 	"raftsim/internal/servers/journal"
 	"raftsim/internal/servers/requests"
 	"raftsim/sim"
@@ -43,8 +44,11 @@ func (n *node) versionsOf(b *native.Binary) []string {
 	return journal.Versions(b, n.role.Builds[n.source()], from)
 }
 
-// noteRequest is a workload.Config.Sends.
-func (w *world) noteRequest(client sim.ProcID, o requests.Asked) {
+func (w *world) noteRequest(client sim.ProcID, op *history.Operation) {
+	if machinecopy.Of(w.stage.Events) == nil {
+		return
+	}
+	o := requests.Asked{Client: op.Client, Number: int(op.Number), Name: op.Name, Server: op.Server, Key: op.Key, Value: op.Value, Old: op.Old}
 	n := w.node(client)
 	var text string
 	if c := n.role.Requests; c != nil && c.Operator == nil {

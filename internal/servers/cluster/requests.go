@@ -78,7 +78,7 @@ func (n *node) putTable(c *clusterfile.RequestClient, t requests.Table) {
 // adviseOnCas names the usual mistakes of a file if a cas goes wrong without any fault.
 func (w *world) adviseOnCas(all []checker.Violation) {
 	at := slices.IndexFunc(w.file.Clients, func(r *clusterfile.Role) bool { return r.Requests != nil && r.Requests.Operations["cas"].Words != nil })
-	if at < 0 || w.faultsSoFar() > 0 {
+	if at < 0 || w.FaultsSoFar() > 0 {
 		return
 	}
 	c := w.file.Clients[at].Requests

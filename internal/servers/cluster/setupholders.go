@@ -52,7 +52,7 @@ func (d *director) aimAtHolders(u support.Unsupported) {
 
 // workSoFar returns what a further run must do to come as far.
 func (w *world) workSoFar() evidence.Work {
-	struck := w.faultsSoFar()
+	struck := w.FaultsSoFar()
 	c := evidence.Counts{Struck: struck, WritesAtRisk: struck, LeaderChanges: w.leaders.Changes(), CheckedTerms: w.leaders.CheckedTerms(), Followed: 1}
 	c.Snapshots.Done, c.Snapshots.WithCode = w.counts.snapshots, evidence.One(w.counts.hadSnapshot)
 	return c.Work()

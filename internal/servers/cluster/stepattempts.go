@@ -166,7 +166,7 @@ func (w *world) endAttempt(err error, d stepDoubt) {
 
 func (w *world) attemptFailed(a *stepAttempt, err error, d stepDoubt) {
 	const mostDoublings = 3
-	own, hadFaults := &a.server.steps, w.faultsSoFar() > 0
+	own, hadFaults := &a.server.steps, w.FaultsSoFar() > 0
 	own.due = w.Now().Add(w.file.Timeout >> (mostDoublings - min(own.failures, mostDoublings)))
 	// An unclear answer may have been a success only if a later one differs.
 	mayHaveWorked := d == unanswered && hadFaults || own.doubt == unclear && own.inFaults && !sameWords(own.lastError, err.Error())

@@ -15,7 +15,6 @@ func (v view) Serves() bool               { return v.workload.Serves() }
 func (v view) Answers() uint64            { return v.workload.Answers() }
 func (v view) HasFormed() bool            { return v.window.formed() }
 func (v view) FaultsHaveEnded() bool      { return v.faultsEnded }
-func (v view) FaultsSoFar() uint64        { return v.faultsSoFar() }
 
 func (v view) Process(id sim.ProcID) *native.Process {
 	if !v.Up(id) {

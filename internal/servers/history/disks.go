@@ -64,14 +64,14 @@ func (log *Log) DiskLoses(server sim.ProcID, lost DiskLoss) {
 	delete(d.failedAt, server)
 }
 
-// LookAtDisks is called at each response. isSynced reports whether all bytes on a disk are durable, and may be nil.
+// LookAtDisks is called at each response. isSynced reports whether all bytes on a disk are durable.
 func (log *Log) LookAtDisks(isSynced func(server sim.ProcID) bool) {
 	d := &log.disks
 	if d.syncedAt == nil {
 		d.syncedAt = map[sim.ProcID]sim.Time{}
 	}
 	for _, server := range log.servers {
-		if isSynced != nil && isSynced(server) {
+		if isSynced(server) {
 			d.syncedAt[server] = log.Now()
 		}
 	}

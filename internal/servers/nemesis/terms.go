@@ -238,8 +238,9 @@ func Uncounted(k sim.Key) bool {
 
 func (t *terms) tenths(count int64) sim.Time { return sim.Time(count * int64(t.file.Timeout) / 10) }
 
-// leaders implements workload.Config.Leaders.
-func (t *terms) leaders() workload.Leaders {
+// Leaders implements workload.Nemesis.
+func (n *Nemesis) Leaders() workload.Leaders {
+	t := &n.terms
 	return workload.Leaders{
 		Changes: t.changes, Newest: t.leader, Deposed: t.former().First(),
 		Serves: t.leaderSide()&^t.cutOff() != 0, Loyal: t.loyal && t.former() != 0,

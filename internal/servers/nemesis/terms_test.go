@@ -52,7 +52,7 @@ func TestLinesForFigure8(t *testing.T) {
 	r.inject(t, r.SyncBegins(2))
 	r.inject(t, r.Sent(Send{From: 1, To: 2}), "repartition n1")
 	r.inject(t, r.Leads(3)) // no line has the number 4
-	if l := r.terms.leaders(); l != (workload.Leaders{Changes: 4, Newest: 3, Deposed: 1, Serves: true}) {
+	if l := r.Leaders(); l != (workload.Leaders{Changes: 4, Newest: 3, Deposed: 1, Serves: true}) {
 		t.Errorf("the clients learn %+v", l)
 	}
 	r.now = sim.Time(7 * time.Second)

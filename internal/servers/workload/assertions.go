@@ -109,9 +109,7 @@ func (ch *assertionCheck) assertionCounters() (all []counters.OwnCount) {
 
 func (ch *assertionCheck) milestone(who sim.ProcID, name string, values ...any) {
 	ch.counts.milestones++
-	if ch.config.Reached != nil {
-		ch.config.Reached(who, name)
-	}
+	ch.config.Cluster.Reached(who, name)
 	if at := ch.listedAt(name); at >= 0 {
 		ch.counts.named[at]++
 	}

@@ -9,6 +9,8 @@ import (
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/history"
+	"raftsim/internal/servers/journal"
 	"raftsim/internal/servers/messages"
 	"raftsim/internal/servers/workplan"
 	"raftsim/network"
@@ -27,6 +29,10 @@ type bench struct {
 	judge   func(ops []messages.Record) messages.Message // may be nil
 	devices [2]linux.Description
 	next    [2]messages.Message
+
+	excused func(server sim.ProcID) bool // may be nil
+	struck  []string
+	turn    Turn
 }
 
 const (
@@ -45,8 +51,12 @@ func newBench(t *testing.T, s workplan.Settings, listed ...string) *bench {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := &bench{t: t}
-	c := Config{Run: &b.run, Seed: benchSeed, Window: benchWindow, Servers: []sim.ProcID{1, 2}, Clients: 2, Keys: p.Keys, Timeout: p.Timeout, Pace: workload.Pace{Pause: p.Pause, Listed: listed != nil}}
+	b := &bench{t: t, struck: []string{"kill"}, turn: Turn{At: sim.Never}}
+	servers := []sim.ProcID{1, 2}
+	c := Config{
+		Run: &b.run, Journal: journal.New(&b.run, nil), Cluster: b, Nemesis: b, Servers: servers, Clients: []Client{{Asks: servers}, {Asks: servers}},
+		Seed: benchSeed, Window: benchWindow, Keys: p.Keys, Timeout: p.Timeout, Pace: workload.Pace{Pause: p.Pause, Listed: listed != nil},
+	}
 	b.setup = stage.Setup{Noisy: listed == nil, Seed: 1, Record: true, Window: benchWindow, Noise: func(purpose sim.Purpose) sim.Noise {
 		if purpose == workplan.PurposeOperation {
 			return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 1}, Draw: func(w *sim.Words) sim.Value { return b.Draw(w) }}
@@ -138,6 +148,18 @@ func (*bench) Fold(sim.Event, *sim.Digest)             {}
 func (*bench) Describe(_ sim.Event, dst []byte) []byte { return dst }
 func (*bench) Disturb(sim.Disturbance)                 {}
 func (*bench) Look(uint32)                             {}
+
+func (*bench) Status() Status                       { return Status{} }
+func (b *bench) Machine(sim.ProcID) Machine         { return Machine{IsUp: true, Sends: b.run.Kernel.Steps()} }
+func (*bench) FaultsSoFar() uint64                  { return 0 }
+func (b *bench) StruckFamilies() []string           { return b.struck }
+func (b *bench) Excuses(server sim.ProcID) bool     { return b.excused != nil && b.excused(server) }
+func (*bench) WaitOfOperation(sim.ProcID) string    { return "" }
+func (*bench) Began(sim.ProcID, *history.Operation) {}
+func (*bench) Progressed(bool)                      {}
+func (*bench) Reached(sim.ProcID, string)           {}
+func (b *bench) NextTurn(sim.Time) Turn             { return b.turn }
+func (*bench) Leaders() Leaders                     { return Leaders{} }
 
 func ok(answer any) messages.Message {
 	text, _ := json.Marshal(answer)

@@ -22,14 +22,14 @@ func newBulkCheck(base idleCheck, earlier []check) check {
 	host := bulk.Host{
 		Run: c.Run, Timeout: c.Timeout, Settling: c.Settling, Recovery: c.Recovery, Outages: &run.outages,
 		Serves: run.Serves, Gone: run.gone, LacksMajority: run.lacksMajority, Faults: run.faults,
-		Sends: run.sendsOf, IsSilentSince: run.isSilentSince, Listens: run.listens, Note: run.note,
+		Sends: run.sendsOf, Listens: run.listens, Note: run.note,
 
 		Servers:       func() []sim.ProcID { return like.servers },
 		HasOwnChecker: func() bool { return own.judging != noJudge },
 		IsFinal:       func() bool { return run.final },
 		ClientsOwe:    func() bool { return run.owing() != nil },
 		Leader: func() (sim.ProcID, int) {
-			l := c.Leaders()
+			l := c.Nemesis.Leaders()
 			return l.Newest, l.Changes
 		},
 	}

@@ -184,10 +184,8 @@ func (d *device) dispatch(m *messages.Message) messages.Reply {
 		return messages.Reply{Servers: workplan.HostNames(w.config.Servers)}
 	case m.Is == "retired":
 		return messages.Reply{Servers: workplan.HostNames(w.retiredServers())}
-	case m.Is == "faults" && w.config.Faults == nil:
-		return messages.Reply{}
 	case m.Is == "faults":
-		return messages.Reply{Faults: w.config.Faults()}
+		return messages.Reply{Faults: w.config.Cluster.StruckFamilies()}
 	case isAction(m.Is):
 		w.order(d.proc, m)
 		return messages.Reply{}

@@ -39,7 +39,7 @@ func (w *Workload) AddEvidence(c *evidence.Counts) {
 			c.Writes += evidence.One(wrote)
 			c.WritesAtRisk += evidence.One(wrote && o.FaultsAtEnd < faults)
 		}
-		if o.FaultsAtEnd > 0 || o.Began < w.config.FormedAt() {
+		if o.FaultsAtEnd > 0 || o.Began < w.formedAt() {
 			continue
 		}
 		c.CalmAsked++

@@ -65,9 +65,9 @@ func (c *client) noteForming(o *history.Operation) {
 	if c == f.asker && o.Name == c.kind.Formed.Operation {
 		f.lacking = slices.DeleteFunc(f.lacking, func(server sim.ProcID) bool { return server == o.Asked || !c.kind.Formed.Each })
 	}
-	if w.config.Progressed != nil {
-		w.config.Progressed()
-	}
+	isFirst := !w.serves
+	w.serves = true
+	w.config.Cluster.Progressed(isFirst)
 }
 
 // drawToForm returns the operation with which the client helps to see the cluster formed, if it has one.

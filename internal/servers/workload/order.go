@@ -45,7 +45,7 @@ func (w *Workload) inOrder(seen, judged []checker.Violation) (ordered []checker.
 func (run *runState) Named(v checker.Violation) checker.Violation {
 	// A standstill that needs no fault is not the one that a fault causes.
 	isStandstill := v.Property == checker.Liveness && v.Rule != workplan.LeaseNeverEnds
-	if isStandstill && run.config.Faults != nil && len(run.config.Faults()) == 0 {
+	if isStandstill && len(run.config.Cluster.StruckFamilies()) == 0 {
 		v.Mark, v.Parts.Headline = checker.CalmMark, checker.CalmMark
 	}
 	return v

@@ -153,7 +153,7 @@ func TestEndOfARunWithWeakReads(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newBench(t, workplan.Settings{Model: "kv", Reads: workplan.Stale}, oneWrite)
-			b.config.Gone = func(id sim.ProcID) bool { return id == c.gone }
+			b.excused = func(id sim.ProcID) bool { return id == c.gone }
 			if o := b.play(c.servers(b)); c.signature == "" {
 				wantPass(t, b, o)
 			} else {
@@ -166,7 +166,7 @@ func TestEndOfARunWithWeakReads(t *testing.T) {
 func TestAMinorityMayStayOld(t *testing.T) {
 	b := newBench(t, workplan.Settings{Model: "kv", Reads: workplan.Stale}, oneWrite)
 	b.config.Servers, b.retired = []sim.ProcID{1, 2, 3}, make([]bool, 3)
-	b.config.Gone = func(id sim.ProcID) bool { return id != 2 }
+	b.excused = func(id sim.ProcID) bool { return id != 2 }
 	wantPass(t, b, b.play(func(o messages.Op) messages.Message {
 		if o.Name == "get" {
 			return ok("")

@@ -46,27 +46,16 @@ func (run *runState) clientOf(who sim.ProcID) *client {
 }
 
 func (run *runState) sendsOf(client sim.ProcID) uint64 {
-	if run.config.CountSends == nil {
-		return 0
-	}
-	return run.config.CountSends(client)
-}
-
-// isSilentSince reports whether a client has surely sent nothing since a result of sendsOf.
-func (run *runState) isSilentSince(client sim.ProcID, sends uint64) bool {
-	return run.config.CountSends != nil && run.sendsOf(client) == sends
+	return run.config.Cluster.Machine(client).Sends
 }
 
 // Serves reports whether a client has had an answer.
 func (run *runState) Serves() bool { return run.serves }
 
 // faults returns the number of faults so far.
-func (run *runState) faults() uint64 {
-	if run.config.Struck == nil {
-		return 0
-	}
-	return run.config.Struck()
-}
+func (run *runState) faults() uint64 { return run.config.Cluster.FaultsSoFar() }
+
+func (run *runState) formedAt() sim.Time { return run.config.Cluster.Status().FormedAt }
 
 // owing returns the first client that still owes an answer, or nil.
 func (run *runState) owing() *client {
@@ -108,17 +97,17 @@ func (run *runState) note(who sim.ProcID, kind, text string, values ...any) (eve
 	if e := run.config.Run.Events; e != nil {
 		event = e.Add(who, kind, text, values...)
 	}
-	if run.config.Tell != nil {
-		run.config.Tell(who, "%s", sim.Printable(text))
+	if run.config.Journal.HasStory() {
+		run.config.Journal.Tell(who, "%s", sim.Printable(text))
 	}
 	return event
 }
 
-func (run *runState) listens() bool { return run.config.Run.Events != nil || run.config.Tell != nil }
+func (run *runState) listens() bool { return run.config.Journal.HasReader() }
 
 // gone reports whether a server owes no answers.
 func (run *runState) gone(server sim.ProcID) bool {
-	return server != 0 && run.config.Gone != nil && run.config.Gone(server)
+	return server != 0 && run.config.Cluster.Excuses(server)
 }
 
 // lacksMajority reports whether most members owe no answers. The others cannot learn what is committed then.

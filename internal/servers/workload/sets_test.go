@@ -98,7 +98,7 @@ func TestSetWithoutAFinalReadHasNoPass(t *testing.T) {
 	for _, reads := range []string{workplan.Linearizable, workplan.Stale} {
 		for _, areExcused := range []bool{false, true} {
 			b, s := newBench(t, workplan.Settings{Model: workplan.SetModel, Reads: reads}), newStore()
-			b.config.Gone = func(sim.ProcID) bool { return areExcused }
+			b.excused = func(sim.ProcID) bool { return areExcused }
 			o := b.play(func(o messages.Op) messages.Message {
 				if o.Final && o.Name == "read" && o.Key == "k0" {
 					return messages.Message{Is: "failed"}

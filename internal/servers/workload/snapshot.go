@@ -8,16 +8,8 @@ import (
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/history"
 	"raftsim/internal/servers/messages"
-	"raftsim/internal/servers/requests"
 	"raftsim/sim"
 )
-
-// keepRequest follows the event that begins an operation.
-func (w *Workload) keepRequest(client sim.ProcID, o *history.Operation) {
-	if machinecopy.Of(w.config.Run.Events) != nil {
-		w.config.Sends(client, requests.Asked{Client: o.Client, Number: int(o.Number), Name: o.Name, Server: o.Server, Key: o.Key, Value: o.Value, Old: o.Old})
-	}
-}
 
 // keepWhole follows the event that ends an operation. It gives an exported history all that the client has reported.
 func (w *Workload) keepWhole(o *history.Operation, m *messages.Message) {

@@ -199,7 +199,7 @@ func TestEagerClientAsksTheServerThatReturns(t *testing.T) {
 	b := newBench(t, operated())
 	b.play(newStore().serve)
 	w, asked := b.Workload, 0
-	w.asking, w.config.NextTurn = &w.clients[0], func() Turn { return Turn{At: w.Now().Add(time.Second), Server: 2} }
+	w.asking, b.turn = &w.clients[0], Turn{At: w.Now().Add(time.Second), Server: 2}
 	w.asking.asked, w.asking.habits = 0, &habits{weights: []uint64{1}, weight: 1, usual: 1e8, pause: 1e12, burst: 1, stay: 1, eager: true, most: 1}
 	usual := sim.KeyedWords(w.config.Seed, sim.MakeKey(workplan.PurposeOperation, sim.Subject{A: w.asking.proc, Ordinal: 1}))
 	w.asking.servers = []sim.ProcID{1, 1}

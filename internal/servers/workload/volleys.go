@@ -30,7 +30,7 @@ const (
 // asks no server with the role, the operation keeps the server of its line.
 func (c *client) chooseByRole() bool {
 	w := c.workload
-	leaders := w.config.Leaders()
+	leaders := w.config.Nemesis.Leaders()
 	if c.next.Role == workplan.RoleLeader && !leaders.Serves {
 		return w.Now() >= c.beginAt.Add(leaderPatience*w.config.Settling)
 	}
@@ -47,7 +47,7 @@ func (c *client) chooseByRole() bool {
 // drawInVolley moves a drawn operation to the next beat.
 func (c *client) drawInVolley(words *sim.Words, chosen workplan.Choice) sim.Value {
 	w := c.workload
-	leaders, period := w.config.Leaders(), int64(w.config.Beat)
+	leaders, period := w.config.Nemesis.Leaders(), int64(w.config.Beat)
 	beat := int64(w.Now())/period + int64(max(min(c.failures, 8), 1))
 	at := beat*period + words.Between(0, int64(volleySpread))
 	together := sim.KeyedWords(w.config.Seed, sim.MakeKey(workplan.PurposeOperation, sim.Subject{Epoch: uint64(beat)}))
@@ -101,5 +101,5 @@ func (w *Workload) noteVolley(o *history.Operation) {
 	if w.readAt == nil {
 		w.readAt = map[int]int{}
 	}
-	w.readAt[o.KeyNumber] = w.config.Leaders().Changes
+	w.readAt[o.KeyNumber] = w.config.Nemesis.Leaders().Changes
 }

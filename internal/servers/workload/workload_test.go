@@ -80,7 +80,7 @@ func TestLossAtOneServerShowsInTheFinalReads(t *testing.T) {
 func TestServerThatOwesNothingIsAsked(t *testing.T) {
 	for _, answer := range []messages.Message{{Is: "failed"}, ok(nil)} {
 		b, s := newBench(t, workplan.Settings{Model: "kv"}, "op c1 t7 = put k1 at n1 after 1s"), newStore()
-		b.config.Gone = func(id sim.ProcID) bool { return id == 2 }
+		b.excused = func(id sim.ProcID) bool { return id == 2 }
 		o := b.play(func(o messages.Op) messages.Message {
 			if o.Final && o.Server == "n2" && o.Name == "get" {
 				return answer
@@ -361,7 +361,7 @@ func TestEachMilestoneHasACounter(t *testing.T) {
 func TestStandstillWithoutFaultsHasAMark(t *testing.T) {
 	for want, struck := range map[string][]string{"LIVE/no-progress: without faults": nil, "LIVE/no-progress": {"kill"}} {
 		w := newBench(t, workplan.Settings{Model: "kv"})
-		w.config.Faults = func() []string { return struck }
+		w.struck = struck
 		v := w.inOrder([]checker.Violation{{Property: checker.Liveness, Rule: "no-progress"}}, nil)[0]
 		if v.Identity() != want || !v.HasIdentity("LIVE/no-progress") {
 			t.Errorf("after %v: %+v", struck, v)

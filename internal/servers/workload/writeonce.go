@@ -49,7 +49,7 @@ func (c *client) drawOnce() (v sim.Value, has bool) {
 	w := c.workload
 	for i := range w.once {
 		k := &w.once[i]
-		if k.written || c.kind.Only != nil || k.writer != nil && k.writer != c || k.due > 0 && w.Now()-k.due < w.config.FormedAt() {
+		if k.written || c.kind.Only != nil || k.writer != nil && k.writer != c || k.due > 0 && w.Now()-k.due < w.formedAt() {
 			continue
 		}
 		k.writer = c
