@@ -17,7 +17,10 @@
 // program that needs something that the simulator lacks is an error of the run, and never a violation.
 //
 // Package nemesis chooses the faults. This package tells it what the servers do (nemesis.go), and injects the faults
-// that it returns (faults.go).
+// that it returns (faults.go). The files setup*.go and round*.go play its scripted ones, and children.go has those of child processes.
+//
+// Package workload drives the clients (workload.go), and majority.go says when they must get responses during the faults. steps.go
+// and stepattempts.go run the commands that set the servers up.
 //
 // # Bulk writes
 //

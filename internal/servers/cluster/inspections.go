@@ -24,7 +24,7 @@ func (w *world) addInspector() *workload.Inspection {
 	how := &workload.Inspection{Operation: r.Inspection.Operation, Every: w.file.Timeout, Life: w.lifeToInspect}
 	how.Covers = func(server sim.ProcID) bool { return w.node(workplan.Inspector).asks(w.node(server)) }
 	how.AwaitsReplicas = !w.switches.Control
-	how.IsReady = view{w}.Ready
+	how.IsReady = w.Ready
 	how.MayLag = func(server sim.ProcID) bool { return w.node(server).rejoins || w.node(server).role.NoLeader }
 	if !w.file.LogsLeader() {
 		how.LagAdvice = ". If these servers have no leader, and only requests repair a replica, add leads = false to [[server]] in " + w.file.Name()
