@@ -78,7 +78,7 @@ stage_full() {
 # A package belongs to the last of these folders that holds it, and otherwise to the part "others".
 parts_test() {
 	printf '%s\n' others checker raft sim internal/engine internal/servers internal/dev scenarios \
-		internal/tools/{mutants,mutants/auto}
+		internal/dev/mutants
 }
 
 # stage_test PART runs the long forms of the tests, except those of the three packages that the next stages have.
@@ -116,7 +116,7 @@ long_test() {
 }
 
 # parts_manual prints the pages with commands that are about the project, and not for its users.
-parts_manual() { sed -nE 's,^\s*"(evidence|project|\.\./testdata/mutants)/(.+\.md)":.*,\2,p' internal/dev/pagetest/guidelist_test.go; }
+parts_manual() { sed -nE 's,^\s*"(evidence|project)/(.+\.md)":.*,\2,p' internal/dev/pagetest/guidelist_test.go; }
 
 # stage_manual PAGE follows one of those pages.
 stage_manual() { follow_pages -run "^TestCommandsOfTheGuides\$/^$1\$"; }

@@ -273,7 +273,7 @@ on_32_bits() {
 		return
 	fi
 	packages=$(go list ./sim/... ./raft/... ./network/... ./faults/... ./checker/... \
-		./scenarios ./scenarios/workload ./internal/cores/... ./internal/run/{contract,counters,disk,stage} ./internal/tools/powerloss ./internal/dev/{storagetest,vfstest} \
+		./scenarios ./scenarios/workload ./internal/cores/... ./internal/run/{contract,counters,disk,stage} ./internal/dev/{powerloss/logtest,storagetest,vfstest} \
 		./internal/register/... ./internal/paxos/... ./internal/engine/linux/...)
 	# shellcheck disable=SC2086 # one word per package
 	CGO_ENABLED=0 GOARCH=$arch go test -timeout="$2" $packages

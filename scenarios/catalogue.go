@@ -52,8 +52,8 @@ type Scenario struct {
 	coreType func() string // set by NewCatalogue
 }
 
-// UsualWeight is the weight of a scenario without one. The built-in weights follow the scoreboard: see
-// TestWeightsFollowTheScoreboard.
+// UsualWeight is the weight of a scenario without one. The built-in weights follow the planted bugs: see
+// TestWeightsFollowThePlantedBugs.
 const UsualWeight = 4
 
 const weightMax = 1000

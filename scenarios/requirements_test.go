@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/dev/requirements"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/tools/campaign"
-	"raftsim/internal/tools/mutants"
 	"raftsim/scenarios"
 )
 
@@ -17,9 +17,9 @@ import (
 // occurred.
 const requirementSeeds = 100 // most
 
-func requirements(t *testing.T) []mutants.Requirement {
+func readRequirements(t *testing.T) []requirements.Requirement {
 	t.Helper()
-	all, err := mutants.ReadRequirements("..")
+	all, err := requirements.Read("..")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +34,7 @@ type place struct{ scenario, set string }
 func TestRequirementsHappen(t *testing.T) {
 	testlevel.Costly(t, "makes many runs")
 	cat := catalogue(t)
-	all := requirements(t)
+	all := readRequirements(t)
 	said := make(map[place][]string) // to happen
 	calm := place{"calm", ""}
 	for _, r := range all {
@@ -97,9 +97,9 @@ func countsOf(t *testing.T, cat *scenarios.Catalogue, at place, names []string) 
 	return counts
 }
 
-// Every demand has its row. Package mutants tests that the names in the rows exist.
+// Every demand has its row. The tests of internal/dev/mutants check that the names in the rows exist.
 func TestRequirementsAreComplete(t *testing.T) {
-	all := requirements(t)
+	all := readRequirements(t)
 	has := make(map[string]bool)
 	for _, r := range all {
 		line, _, _ := strings.Cut(r.ID, ".")

@@ -11,15 +11,15 @@ import (
 // If each scenario finds its bugs in a time that is inverse to its share, the geometric mean of all these times is
 // lowest when the shares are in proportion to the numbers of the bugs. Each scenario counts for four more, because it
 // may find bugs that were never planted. Steps stand for CPU time, because they are the same on every machine.
-func TestWeightsFollowTheScoreboard(t *testing.T) {
+func TestWeightsFollowThePlantedBugs(t *testing.T) {
 	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
-	page, err := os.ReadFile("../testdata/mutants/scoreboard.md")
+	page, err := os.ReadFile("../testdata/mutants/README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	bugs := make(map[string]uint64)
-	for _, row := range regexp.MustCompile("(?m)^\\| [A-Z][0-9]+ \\| `[^`]+` \\| `([a-z-]+)`").FindAllSubmatch(page, -1) {
+	for _, row := range regexp.MustCompile("(?m)\\| `([a-z-]+)` \\| yes \\|$").FindAllSubmatch(page, -1) {
 		bugs[string(row[1])]++
 	}
 	cat := builtin(t)

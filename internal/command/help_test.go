@@ -169,7 +169,7 @@ var linesForFlags = map[string]string{
 	"likelihood": "likelihood lost.seed", "bisect": "bisect lost.seed --good HEAD", "export": "export lost.seed",
 	"report": "report missing", "merge": "merge missing --out merged", "prune": "prune missing",
 	"bundle": "bundle --list missing",
-	"check":  "check missing --model kv", "measure": "measure missing", "powerloss": "powerloss --sector 0",
+	"check":  "check missing --model kv", "measure": "measure missing",
 }
 
 // refusal matches the errors about a flag that no value and no other flag can mend.
@@ -228,7 +228,7 @@ func TestHelpsListOnlyFlagsThatAreTaken(t *testing.T) {
 		}
 	}
 	// The test must notice a flag that is refused.
-	for command, flag := range map[string]string{"campaign": "--env", "shrink": "--debug", "test": "--faults", "powerloss": "--cluster"} {
+	for command, flag := range map[string]string{"campaign": "--env", "shrink": "--debug", "test": "--faults", "measure": "--cluster"} {
 		page := pages[slices.IndexFunc(pages, func(p helpPage) bool { return p.command == command })]
 		if complaint := page.complaintAbout(flag, "NAME=VALUE"); !refusal.MatchString(complaint) {
 			t.Errorf("%s %s is not seen as refused: %s", command, flag, complaint)

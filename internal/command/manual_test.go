@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -40,7 +41,6 @@ func TestFlagsOfTheManualExist(t *testing.T) {
 	for name := range strings.FieldsSeq(flagsOfOtherPrograms) {
 		exists[name] = true
 	}
-	exists["native"] = true // upgrading.md has its step
 	var collect func(*cobra.Command)
 	collect = func(cmd *cobra.Command) {
 		cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) { exists[flag.Name] = true })
@@ -51,7 +51,7 @@ func TestFlagsOfTheManualExist(t *testing.T) {
 	helpPage{}.run(collect, "--help", io.Discard, io.Discard)
 	for _, page := range pagesOfTheManual() {
 		for _, m := range shownFlag.FindAllStringSubmatch(textOf(page), -1) {
-			if !exists[m[1]] {
+			if !exists[m[1]] && !pagetest.MayShowRemoved(page, "--"+m[1]) {
 				t.Errorf("%s: no command has --%s", filepath.Base(page), m[1])
 			}
 		}
@@ -78,7 +78,8 @@ func TestCommandsOfTheManualParse(t *testing.T) {
 		text := strings.ReplaceAll(string(must(os.ReadFile(page))), "\\\n", "")
 		for _, m := range shownCommand.FindAllStringSubmatch(text, -1) {
 			line := m[1] + m[2]
-			if strings.HasPrefix(line, "COMMAND") {
+			isRemoved := func(word string) bool { return pagetest.MayShowRemoved(page, word) }
+			if strings.HasPrefix(line, "COMMAND") || slices.ContainsFunc(strings.Fields(line), isRemoved) {
 				continue
 			}
 			commands++

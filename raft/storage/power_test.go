@@ -4,13 +4,13 @@ import (
 	"errors"
 	"testing"
 
+	"raftsim/internal/dev/powerloss/logtest"
 	"raftsim/internal/run/disk"
-	"raftsim/internal/tools/powerloss"
 	"raftsim/raft/vfs"
 	"raftsim/sim"
 )
 
-// computer is a simulated disk as a powerloss.Machine. Half of its processes end with a crash, and
+// computer is a simulated disk as a logtest.Machine. Half of its processes end with a crash, and
 // half with a power loss.
 type computer struct {
 	kernel sim.Kernel
@@ -44,7 +44,7 @@ func (c *computer) Deliver(ev sim.Event) {
 func (c *computer) Fold(sim.Event, *sim.Digest)             {}
 func (c *computer) Describe(_ sim.Event, dst []byte) []byte { return dst }
 
-// Start implements powerloss.Machine. The first two processes end normally: one does the bootstrap,
+// Start implements logtest.Machine. The first two processes end normally: one does the bootstrap,
 // and the other one opens the log.
 func (c *computer) Start() (vfs.FS, error) {
 	c.starts++
@@ -58,7 +58,7 @@ func (c *computer) Start() (vfs.FS, error) {
 	return c.disk.FS(), nil
 }
 
-// Complete implements powerloss.Machine. It advances the time until a sync completes.
+// Complete implements logtest.Machine. It advances the time until a sync completes.
 func (c *computer) Complete() (vfs.Completion, bool, bool) {
 	for range 100 {
 		if len(c.done) > 0 {
@@ -108,8 +108,8 @@ func TestOnASimulatedDisk(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			o := powerloss.Options{Seed: seed, Operations: 300, SegmentBytes: []int64{1, 600, 5000}[seed%3]}
-			if _, err := powerloss.Run(c, o); err != nil && !errors.Is(err, powerloss.ErrNotFounded) {
+			o := logtest.Options{Seed: seed, Operations: 300, SegmentBytes: []int64{1, 600, 5000}[seed%3]}
+			if _, err := logtest.Run(c, o); err != nil && !errors.Is(err, logtest.ErrNotFounded) {
 				t.Errorf("seed %d, one sync in %d fails: %v", seed, fails, err)
 			}
 			s := c.disk.Stats()
@@ -135,7 +135,7 @@ func TestLyingSyncIsFound(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := powerloss.Run(c, powerloss.Options{Seed: seed}); err != nil {
+		if _, err := logtest.Run(c, logtest.Options{Seed: seed}); err != nil {
 			found++
 		}
 	}

@@ -81,7 +81,7 @@ func (a *app) listBundle(path string) error {
 
 // checkBundle refuses a wrong --bundle before a command begins.
 func (a *app) checkBundle(cmd *cobra.Command) error {
-	if a.Bundle().Path != "" && slices.Contains([]string{"bisect", "bundle", "init", "mutants"}, cmd.Name()) {
+	if a.Bundle().Path != "" && slices.Contains([]string{"bisect", "bundle", "init"}, cmd.Name()) {
 		return fmt.Errorf("%s needs the source: run it without --bundle", cmd.Name())
 	}
 	_, err := a.Bundle().Open()

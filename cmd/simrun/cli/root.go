@@ -31,7 +31,7 @@ func (a *app) addCommands(root *cobra.Command) {
 	add(help.GroupSearch, "With a system to test:", search, runcmd.NewRun(a.Console, a.Target), listcmd.NewList(a.Console, a.Target))
 	add(help.GroupSeedFile, "With a seed file:", runcmd.NewReplay(a.Console, a.Target), runcmd.NewShrink(a.Console, a.Target), showcmd.NewExplain(a.Console, a.Target), showcmd.NewView(a.Console, a.Target), runcmd.NewLikelihood(a.Console, a.Target), runcmd.NewBisect(a.Console, a.Target), showcmd.NewExport(a.Console, a.Target))
 	add(help.GroupStore, "With the store of a campaign:", storecmd.NewReport(a.Console, a.Target), storecmd.NewMerge(a.Console, a.Target), storecmd.NewPrune(a.Console, a.Target))
-	add(help.GroupBuiltin, "Only for the built-in Raft:", builtincmd.NewMutants(a.Console), builtincmd.NewPowerLoss(a.Console), builtincmd.NewMeasure(a.Console))
+	add(help.GroupBuiltin, "Only for the built-in Raft:", builtincmd.NewMeasure(a.Console))
 	root.AddCommand(newVersion(a))
 	a.extend(root, runCampaign)
 }
@@ -46,7 +46,7 @@ func newRoot(a *app) *cobra.Command {
 Exit codes: 0 pass, 1 violation, 2 invalid command line, file, or user-defined scenario or application, 3 inconclusive,
 4 not deterministic, 70 the harness failed or a run did not end, 130 interrupted. Results go to stdout, progress and errors to stderr.
 
-The commands mutants and bisect build programs. They need Go and a clone of the repository. The command view needs Go and the source of ` + a.Name() + `, except in a release. Real servers need Go, too.`,
+The command bisect builds programs. It needs Go and a clone of the repository. The command view needs Go and the source of ` + a.Name() + `, except in a release. Real servers need Go, too.`,
 		SilenceUsage: true, SilenceErrors: true, DisableSuggestions: true,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -1,4 +1,4 @@
-// Package builtincmd has the commands that only test the built-in protocols: mutants, powerloss and measure.
+// Package builtincmd has the command measure, which only runs the built-in protocols.
 package builtincmd
 
 import "raftsim/internal/cli/console"

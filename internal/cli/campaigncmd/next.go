@@ -11,7 +11,7 @@ import (
 
 // nextCommand returns what a user most likely wants after a campaign, or "".
 func (a *app) nextCommand(s *campaign.Summary, f *campaignFlags) string {
-	budget := []string{"seed", "seeds", "first-seed", "count", "runs", "time", "shard"}
+	budget := []string{"seed", "seeds", "count", "runs", "time", "shard"}
 	switch {
 	case f.night != nil:
 		return a.Program() + " report " + campaign.Quoted(f.store.dir)

@@ -56,10 +56,6 @@ type Report struct {
 
 	Replay   *ReplayReport   `json:"replay,omitempty"`
 	Campaign *CampaignReport `json:"campaign,omitempty"`
-	Mutants  *MutantsReport  `json:"mutants,omitempty"`
-	Derived  any             `json:"derived,omitempty"` // of mutants --auto: an *auto.Report
-
-	Scoreboard any `json:"scoreboard,omitempty"` // of mutants --scoreboard: a *scoreboard.Board
 
 	Store any `json:"store,omitempty"` // of report: a *morning.Report
 

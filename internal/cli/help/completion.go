@@ -104,20 +104,13 @@ func (h *Helper) argumentsOf(cmd *cobra.Command) cobra.CompletionFunc {
 			names = append(names, cobra.CompletionWithDesc(t.Name, t.Doc))
 		}
 		return words(names...).complete
-	case "mutants":
-		return func(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			if cmd.Flags().Changed("auto") {
-				return nil, cobra.ShellCompDirectiveFilterDirs // a package is a folder
-			}
-			return nil, cobra.ShellCompDirectiveNoFileComp
-		}
 	case "merge", "prune":
 		return completions{how: cobra.ShellCompDirectiveFilterDirs}.complete
 	case "report":
 		return completions{how: cobra.ShellCompDirectiveFilterDirs}.complete
 	case "list":
 		return words(listcmd.Names()...).complete
-	case "version", "powerloss":
+	case "version":
 		return words().complete
 	}
 	return nil
@@ -129,24 +122,22 @@ func (h *Helper) valuesOf(cmd *cobra.Command, flag string) cobra.CompletionFunc 
 	switch flag {
 	case "set":
 		return h.completeOption
-	case "ignore", "rule", "violates":
+	case "ignore", "rule":
 		return h.completeRule
 	case "stop-at":
 		if cmd.Name() == "replay" {
 			return words(usage.AtViolation).complete
 		}
 		return h.completeRule
-	case "scenario":
-		return words(h.scenarioWords(nil)...).complete
 	case "sites":
 		return files("csv", "tsv", "txt").complete
 	case "known":
 		return files("toml").complete
-	case "out", "source", "store":
-		if cmd.Name() == "run" || cmd.Name() == "campaign" || cmd.Name() == "merge" || cmd.Name() == "mutants" {
+	case "out", "store":
+		if cmd.Name() == "run" || cmd.Name() == "campaign" || cmd.Name() == "merge" {
 			return completions{how: cobra.ShellCompDirectiveFilterDirs}.complete
 		}
-	case "seed", "seeds", "first-seed", "shard", "time", "hang", "workers", "sample", "runs", "shards":
+	case "seed", "seeds", "shard", "time", "hang", "workers", "runs", "shards":
 		return words().complete
 	}
 	return nil

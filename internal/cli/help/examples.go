@@ -21,7 +21,7 @@ func (h *Helper) helpOf(cmd *cobra.Command) subject.Help {
 	case cmd.GroupID == GroupStore:
 		all = storeHelp(cmd.Name())
 	case cmd.GroupID == GroupBuiltin:
-		all = builtinHelp(cmd.Name())
+		all = measureHelp()
 	case cmd.Name() == "bundle":
 		all.Example("Pack only this program.", "bundle -o bundle.tar.gz")
 		all.Example("Show the origin and the content of a bundle.", "bundle --list bundle.tar.gz")
@@ -130,27 +130,11 @@ func storeHelp(command string) (h subject.Help) {
 	return h
 }
 
-func builtinHelp(command string) (h subject.Help) {
-	switch command {
-	case "mutants":
-		h.Example("Plant a bug of your own, which git diff has written.", "mutants --patch my.diff --violates LC,DUR/vote-not-on-disk")
-		h.Example("Plant the bugs of two requirements.", "mutants --requirements A1 C9.4")
-		h.Example("Make 100 bugs from the source of two packages.", "mutants --auto raft raft/quorum --sample 100 --seed 7")
-		h.Example("Measure how fast each bug is found.", "mutants --scoreboard scoreboard.md")
-		h.Group("Bugs", "patch", "violates", "requirements", "source")
-		h.Group("Runs", "scenario", "time", "first-seed", "workers", "control")
-		h.Group("Small cases", "shrink", "fewest", "edits")
-		h.Group("Bugs from the source", "auto", "sample", "seed", "runs")
-		h.Group("Scoreboard", "scoreboard", "compare", "hunts", "clients")
-	case "powerloss":
-		h.Example("Test a workload of 50 operations.", "powerloss --seed 7 --operations 50")
-		h.Group("Workload and disk", "seed", "operations", "sector", "per-point")
-	case "measure":
-		h.Example("Print all tables.", "measure")
-		h.Example("Compare the protocols at your own sites.", "measure wan --sites sites.csv --plot wan.svg")
-		h.Group("Runs", "seed", "sites")
-	}
-	h.Group("Output", "results", "keep", "plot", "force", "format")
+func measureHelp() (h subject.Help) {
+	h.Example("Print all tables.", "measure")
+	h.Example("Compare the protocols at your own sites.", "measure wan --sites sites.csv --plot wan.svg")
+	h.Group("Runs", "seed", "sites")
+	h.Group("Output", "plot", "force", "format")
 	return h
 }
 

@@ -12,12 +12,12 @@ import (
 
 // seedFlags are the names under which every command with seeds takes them. The help of a command
 // shows the one that says whether the command takes one seed or a range.
-var seedFlags = [...]string{"seed", "seeds", "first-seed"}
+var seedFlags = [...]string{"seed", "seeds"}
 
 // AddSeedNames lets the flag name of a command also be typed as --seed and --seeds.
 func AddSeedNames(cmd *cobra.Command, name string) {
 	value := cmd.Flags().Lookup(name).Value
-	for _, other := range seedFlags[:2] {
+	for _, other := range seedFlags {
 		if other != name && cmd.Flags().Lookup(other) == nil {
 			cmd.Flags().Var(value, other, "the same as --"+name)
 			cmd.Flags().Lookup(other).Hidden = true

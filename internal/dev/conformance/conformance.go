@@ -1,7 +1,7 @@
 // Package conformance tries the tools on a failing case of a system. Each tool must give a correct
 // answer, or refuse with a reason. Every system has a test that calls Check.
 //
-// It does not try bisect, mutants and the "what if?" of view, which compile programs.
+// It does not try bisect and the "what if?" of view, which compile programs.
 package conformance
 
 import (

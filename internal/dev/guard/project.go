@@ -180,7 +180,7 @@ var table = []room{
 	{name: "internal/tools/campaign", floor: 6, below: 6, imports: []string{"internal/tools/shrink", "internal/run/further", "internal/run/recordfile", "internal/store/plaindata", "internal/past/oldnames"}},
 	{name: "internal/report/nightreport", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/shrink"}},
 	{name: "internal/command/subject", floor: 6, imports: []string{"sim", "internal/bundle", "internal/check/evidence", "internal/report/status", "internal/report/summary", "internal/run/further", "internal/run/redact", "scenarios", "internal/tools/campaign", "scenarios/record"}},
-	{name: "internal/run/recordfile internal/tools/measure internal/tools/shrink internal/tools/likelihood internal/tools/mutants/results", floor: 6, below: 6},
+	{name: "internal/run/recordfile internal/tools/measure internal/tools/shrink internal/tools/likelihood", floor: 6, below: 6},
 	{name: "internal/command/cifiles", floor: 6, imports: []string{"internal/command/subject", "internal/tools/campaign"}},
 	{name: "internal/store", floor: 6, imports: []string{"internal/run/seedflags", "internal/check/evidence", "internal/check/fisher", "internal/check/names", "internal/crash/fingerprint", "internal/past/oldnames", "internal/past/webassembly"}},
 	{name: "internal/past/oldnames", floor: 6, imports: []string{"checker", "internal/check/names"}}, // only the readers of files import it
@@ -193,17 +193,7 @@ var table = []room{
 	{name: "internal/run/origin", floor: 5, imports: []string{"internal/engine/program", "sim", "scenarios"}},
 	{name: "internal/report/summary", floor: 5, imports: []string{"sim", "checker", "internal/check/evidence", "internal/check/names", "internal/report/wrap", "internal/run/stage"}},
 	{name: "internal/tools/bisect", floor: 6, below: 6, imports: []string{"internal/tools/shrink"}},
-	{name: "scenarios/casegen internal/tools/mutants", floor: 6, below: 6, imports: []string{"internal/tools/campaign"}},
-	{name: "internal/tools/mutants/planted", floor: 6}, // linked into mutated programs, below everything else
-	{name: "internal/tools/mutants/derive", floor: 6, imports: []string{"internal/tools/mutants/planted"}},
-	{name: "internal/tools/mutants/probe", floor: 6, below: 6, imports: []string{"internal/tools/campaign", "internal/tools/mutants/planted"}},
-	{name: "internal/tools/mutants/auto", floor: 6, below: 6, imports: []string{
-		"internal/tools/mutants", "internal/tools/mutants/planted", "internal/tools/mutants/derive", "internal/tools/mutants/probe", "internal/tools/mutants/results",
-	}},
-	{name: "internal/tools/mutants/combine", floor: 6, below: 6, imports: []string{"internal/tools/mutants", "internal/tools/mutants/planted", "internal/tools/mutants/derive"}},
-	{name: "internal/tools/mutants/scoreboard", floor: 6, below: 6, imports: []string{
-		"internal/tools/mutants", "internal/tools/mutants/combine", "internal/tools/mutants/probe", "internal/tools/mutants/results",
-	}},
+	{name: "scenarios/casegen", floor: 6, below: 6, imports: []string{"internal/tools/campaign"}},
 	{name: "internal/tools/export internal/report/bugreport", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/campaign", "internal/tools/explain"}},
 	{name: "internal/tools/view/guest", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/explain", "internal/tools/campaign", "internal/run/recordfile"}},
 	{name: "internal/tools/view", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/view/guest"}},
@@ -302,9 +292,12 @@ var table = []room{
 	{name: "internal/dev/guard internal/dev/testlevel internal/dev/browsertest internal/dev/grid internal/dev/speed internal/dev/speed/examples", floor: testTool},
 	{name: "internal/dev/fixedseed internal/dev/pagetest", floor: testTool, imports: []string{"internal/dev/testlevel"}},
 	{name: "internal/dev/conformance", floor: testTool, below: 7, imports: []string{"cmd/simrun/cli"}},
+	{name: "internal/dev/requirements", floor: testTool, imports: []string{"checker", "scenarios", "internal/tools/campaign"}},
+	{name: "internal/dev/mutants", floor: testTool, imports: []string{"checker", "internal/dev/requirements", "internal/run/tether", "internal/tools/campaign"}},
+	{name: "internal/dev/mutants/runs", floor: testTool, imports: []string{"scenarios"}}, // each bug compiles all that it imports
 	{name: "internal/dev/vfstest", floor: testTool, imports: []string{"raft/vfs"}},
-	{name: "internal/tools/powerloss", floor: 3, deterministic: true, imports: []string{"raft", "raft/vfs", "raft/storage"}},
-	{name: "internal/dev/storagetest", floor: testTool, imports: []string{"raft/vfs", "internal/tools/powerloss"}},
+	{name: "internal/dev/powerloss/logtest", floor: testTool, deterministic: true, imports: []string{"raft", "raft/vfs", "raft/storage"}},
+	{name: "internal/dev/storagetest internal/dev/powerloss", floor: testTool, imports: []string{"raft/vfs", "internal/dev/powerloss/logtest"}},
 	{name: "raft/server/servertest", floor: testTool, imports: []string{"raft", "raft/server"}},
 	{name: "raft/statemachine/statemachinetest", floor: testTool, imports: []string{"raft/statemachine"}},
 }

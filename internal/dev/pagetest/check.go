@@ -31,7 +31,7 @@ var manual = []string{
 	"docs/*/*.md", "checker/recorded/README.md", "cmd/simrun/cli/README.md", "faults/README.md",
 	"internal/*/README.md", "internal/*/*/README.md", "raft/server/*.md", "scenarios/README.md", "internal/tools/export/README.md",
 	"internal/tools/view/README.md",
-	"scenarios/hosted/examples/README.md", "scenarios/hosted/simclient/*.md", "internal/tools/measure/wan.md", "testdata/mutants/scoreboard.md",
+	"scenarios/hosted/examples/README.md", "scenarios/hosted/simclient/*.md", "internal/tools/measure/wan.md",
 }
 
 // Pages returns the files of the manual in a repository.

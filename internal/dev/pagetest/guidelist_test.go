@@ -21,7 +21,7 @@ const (
 		export GOPRIVATE=git.example.com GOSUMDB=off GOPROXY="file://$(go env GOMODCACHE)/cache/download,$(go env GOPROXY)"
 		export GOMODCACHE=$root/.modules GOFLAGS="$GOFLAGS -modcacherw"
 	`
-	// oneBug shortens the commands that hunt all planted bugs.
+	// oneBug shortens the command that hunts all planted bugs.
 	oneBug = "find testdata/mutants -name '*.patch' ! -name E25.patch -delete\n"
 )
 
@@ -57,7 +57,7 @@ var guides = map[string]guide{
 	"reference/json-and-junit.md":  {isShort: true, exits: map[string]int{"canary": 1}},
 	"failures/known-violations.md": {prepare: starter + lostWrite, exits: map[string]int{"campaign": 1}},
 	"failures/missing-syncs.md":    {prepare: starter + "sed -i '/folder.Sync()/d' demo/sim/server/main.go", exits: map[string]int{"campaign": 1}},
-	"project/mutants.md":           {prepare: oneBug, replace: []string{"--sample 100", "--sample 2 --runs 50 --time 2s", "--compare", "--patch testdata/mutants/E25.patch --compare"}},
+	"project/mutants.md":           {},
 	"../internal/paxos/README.md":  {replace: []string{"1-1000", "1-20"}},
 	"failures/regression-tests.md": {prepare: starter + lostWrite + mend},
 	"ci/bundles.md":                {prepare: starter, folder: "demo"},
@@ -94,6 +94,5 @@ var guides = map[string]guide{
 		replace: []string{"knownbugs replay", "knownbugs replay hashicorp", "--time 20m", "--seeds 2 --shrink 0"},
 		exits:   map[string]int{"campaign": 1},
 	},
-	"evidence/planted-bugs.md":          {replace: []string{"--sample 300", "--sample 2", "--runs 1000", "--runs 50"}},
-	"../testdata/mutants/scoreboard.md": {prepare: oneBug},
+	"evidence/planted-bugs.md": {prepare: oneBug},
 }

@@ -69,7 +69,7 @@ func TestReleasedNamesAreStillDeclared(t *testing.T) {
 			parts := strings.Split(dotted, ".")
 			for i := range parts[1:] {
 				name := parts[i] + "." + parts[i+1]
-				if !before[name] {
+				if !before[name] || MayShowRemoved(page, parts[0]) {
 					continue
 				}
 				shown++
@@ -119,8 +119,6 @@ func declaredNames(t *testing.T, root string) map[string]bool {
 		case err != nil:
 			return err
 		case entry.Name() == "internal", entry.Name() == "testdata":
-			return fs.SkipDir
-		case name == "scenarios/hosted/guest": // upgrading.md has the step for WebAssembly programs
 			return fs.SkipDir
 		case !strings.HasSuffix(name, ".go"), strings.HasSuffix(name, "_test.go"):
 			return nil

@@ -119,7 +119,10 @@ var others = []other{
 		setup: "simrun run canary --seed $SEED --save canary.seed || :", size: 2,
 		command: "simrun likelihood canary.seed --points 5 --runs $N --workers 1",
 	}},
-	{"powerloss", "operations", job{size: 20, command: "simrun powerloss --seed $SEED --operations $N"}},
+	{"powerloss", "operations", job{
+		setup: `go build -C "$ROOT" -o "$PWD/powerloss" ./internal/dev/powerloss`, size: 20,
+		command: "./powerloss --seed $SEED --operations $N",
+	}},
 }
 
 func check(model string, h history, exit int) job {

@@ -6,7 +6,7 @@ package storagetest
 import (
 	"testing"
 
-	"raftsim/internal/tools/powerloss"
+	"raftsim/internal/dev/powerloss/logtest"
 	"raftsim/raft/vfs"
 )
 
@@ -31,11 +31,11 @@ func Run(t *testing.T, o Options, fresh func(t *testing.T) Subject) {
 	if o.Workloads == 0 {
 		o.Workloads = 5
 	}
-	var total powerloss.Report
+	var total logtest.Report
 	for seed := range uint64(o.Workloads) {
 		// Segments for one record, for a few records, and for all records.
 		size := []int64{1, 700, 1 << 20}[seed%3]
-		r, err := powerloss.Run(machine{fresh(t)}, powerloss.Options{Seed: seed, Operations: o.Operations, SegmentBytes: size})
+		r, err := logtest.Run(machine{fresh(t)}, logtest.Options{Seed: seed, Operations: o.Operations, SegmentBytes: size})
 		if err != nil {
 			t.Errorf("seed %d, segments of %d bytes: %v", seed, size, err)
 		}
@@ -43,7 +43,7 @@ func Run(t *testing.T, o Options, fresh func(t *testing.T) Subject) {
 			total.Kinds[i] += n
 		}
 	}
-	for i, name := range powerloss.OpNames() {
+	for i, name := range logtest.OpNames() {
 		if total.Kinds[i] == 0 && !t.Failed() {
 			t.Errorf("in %d workloads no operation of the kind %q", o.Workloads, name)
 		}
