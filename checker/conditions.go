@@ -20,16 +20,10 @@ const (
 	onlyIfStrict      = "Another core than the built-in one must declare Strict."
 	onlyWithReforward = "The rule applies with cluster.reforward."
 	onlyFirstEarly    = "A follower must keep only the first append that overtakes another one."
-	onlyInScoreboard  = "Only the hunts for the scoreboard have this rule, because other checkers know the log itself."
 )
 
 func conditions() map[string]string {
 	return map[string]string{
-		"LIN/index-went-back":        onlyInScoreboard,
-		"LIN/index-taken-twice":      onlyInScoreboard,
-		"LIN/states-differ-at-index": onlyInScoreboard,
-		"LIN/index-without-state":    "Stale reads count too. " + onlyInScoreboard,
-
 		"LIVE/quorum-without-answer": "Time counts only while the client waits for a response to a command. It is enough if the command takes effect " +
 			"after the client has given it up. A refusal by a busy leader is a response as long as commands of clients take effect. " +
 			"The bound is a sum: a leader with a hung disk steps down after 4 timeouts, the others notice that within 2, three elections take up to " +

@@ -14,11 +14,10 @@ func naming(ops ...*Operation) (e Evidence) {
 	return e
 }
 
-// answerAt returns the last answer that named an index before an operation began, or nil. With own, it
-// must be an answer to the same client.
-func (h *History) answerAt(index uint64, before *Operation, own bool) (found *Operation) {
+// answerAt returns the last answer to the same client that named an index before an operation began, or nil.
+func (h *History) answerAt(index uint64, before *Operation) (found *Operation) {
 	for i := range h.ops {
-		if o := &h.ops[i]; o.completed(before.call) && o.ReadAt == index && (!own || o.Client == before.Client) {
+		if o := &h.ops[i]; o.completed(before.call) && o.ReadAt == index && o.Client == before.Client {
 			found = o
 		}
 	}

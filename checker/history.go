@@ -100,7 +100,6 @@ type Operation struct {
 	Swapped          bool
 	Session          bool
 	OutOfContract    bool
-	undone           bool   // see History.Undo
 	Written          uint64 // cell that a put, delete or cas writes; word that an append adds
 	Expected         uint64 // cell that a cas expects
 	Observed         uint64 // cell in the answer of a get or of a failed cas
@@ -108,7 +107,6 @@ type Operation struct {
 	ReadAt           uint64 // from the answer
 	// With Session: highest ReadAt that the client had seen before it sent the operation.
 	floor uint64
-	after uint64 // highest ReadAt in the answers to all clients before the operation was sent
 
 	call, ret uint64 // positions in the history, from 1; ret is 0 if the outcome is unknown
 	key       uint32 // dense key number
@@ -165,7 +163,6 @@ type History struct {
 	unlogged uint64    // reads outside the log
 	clientOf pairTable // (client, 0) -> position in seen
 	seen     []uint64  // highest ReadAt in the answers to a client
-	newest   uint64    // highest ReadAt in all answers
 }
 
 // Reset empties h and keeps its memory and its limit.
@@ -175,7 +172,7 @@ func (h *History) Reset() {
 	h.byID.reset()
 	h.keyOf.reset()
 	h.keys = h.keys[:0]
-	h.events, h.unlogged, h.newest = 0, 0, 0
+	h.events, h.unlogged = 0, 0
 	h.clientOf.reset()
 	h.seen = h.seen[:0]
 }
@@ -195,7 +192,7 @@ func (h *History) Invoke(in Invocation) error {
 	if err := in.validate(); err != nil {
 		return err
 	}
-	op := Operation{Client: in.Client, Seq: in.Seq, Key: in.Key, Kind: in.Kind, Read: in.Read, Session: in.Session, Invoke: in.Step, Return: NoReturn, after: h.newest}
+	op := Operation{Client: in.Client, Seq: in.Seq, Key: in.Key, Kind: in.Kind, Read: in.Read, Session: in.Session, Invoke: in.Step, Return: NoReturn}
 	var err error
 	switch in.Kind {
 	case OpPut, OpCAS:
@@ -288,20 +285,11 @@ func (h *History) Return(out Completion) error {
 	op.ReadAt, op.OutOfContract = out.ReadAt, out.OutOfContract
 	if out.ReadAt != 0 {
 		h.learn(out.Client, out.ReadAt)
-		h.newest = max(h.newest, out.ReadAt)
 	}
 	h.events++
 	op.ret = h.events
 	op.Return = out.Step
 	return nil
-}
-
-// Undo records that the system has promised that an operation without an answer has no effect.
-// Only [Checker.CheckIndexes] judges this promise.
-func (h *History) Undo(client, seq uint64) {
-	if at, ok := h.byID.find(client, seq); ok && h.ops[at].ret == 0 {
-		h.ops[at].undone = true
-	}
 }
 
 // learn records that a client has seen the state after an index.

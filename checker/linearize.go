@@ -82,7 +82,6 @@ type Checker struct {
 	pruner   pruner
 	search   search
 	zones    zones
-	byIndex  byIndex
 	cellOf   pairTable // (cell, 0) -> its number for zones
 	numbered []placed  // items with these numbers
 	items    []placed
@@ -303,7 +302,7 @@ func (c *Checker) judgeReads(h *History, r *Report) {
 			// Session order: a client never goes back in time. It demands the last index that it
 			// has seen, and the server waits until it has applied that index (thesis §6.4, reads at
 			// followers).
-			r.Violations = append(r.Violations, Violation{Property: SessionOrder, Rule: "read-went-back", Step: o.Return, Against: naming(o, h.answerAt(o.floor, o, true)),
+			r.Violations = append(r.Violations, Violation{Property: SessionOrder, Rule: "read-went-back", Step: o.Return, Against: naming(o, h.answerAt(o.floor, o)),
 				Detail: fmt.Sprintf("%s; the client had seen index %d before it sent the read", h.Describe(nil, o), o.floor)})
 			last = len(r.Violations) - 1
 		} else if o.ReadAt < o.floor {

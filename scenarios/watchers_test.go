@@ -32,7 +32,7 @@ func TestWatchersChangeNoRun(t *testing.T) {
 			t.Fatal(err)
 		}
 		selections := []facts.Selection{
-			{NoRequests: true}, {NoPromises: true}, {NoReactions: true}, {NoStates: true}, {NoDisks: true}, {NoAnswers: true}, {OnlyClients: true},
+			{NoRequests: true}, {NoPromises: true}, {NoReactions: true}, {NoStates: true}, {NoDisks: true}, {NoAnswers: true},
 			{NoRequests: true, NoPromises: true, NoStates: true, NoDisks: true, NoAnswers: true},
 			{NoPromises: true, NoStates: true, NoDisks: true, NoAnswers: true},
 			{NoRequests: true, NoStates: true, NoAnswers: true}, facts.SelectionFor("LIN/not-linearizable"), facts.SelectionFor("LIVE/quorum-without-answer"), facts.SelectionFor("LIN/read-behind-commit"),
@@ -49,9 +49,6 @@ func TestWatchersChangeNoRun(t *testing.T) {
 					name, seed, res.Digest, res.Steps, selection, all.Digest, all.Steps)
 			}
 			for _, v := range res.Violations {
-				if selection.OnlyClients && len(all.Violations) > 0 {
-					continue // some rules are only judged if nothing but clients is seen
-				}
 				if !slices.ContainsFunc(all.Violations, func(o checker.Violation) bool { return o.Signature() == v.Signature() }) {
 					t.Errorf("%s, seed %d: only watchers %+v find %v", name, seed, selection, v)
 				}

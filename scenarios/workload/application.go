@@ -66,8 +66,6 @@ type Plan struct {
 	FinalReads bool
 	// TrustOrder: answers that the order of the log explains are not judged in a second way.
 	TrustOrder bool
-	// OnlyClients: answers are judged without the order of the log.
-	OnlyClients bool
 	// LockTTL is the log time after which a silent owner loses its locks.
 	LockTTL time.Duration
 }
@@ -151,12 +149,6 @@ type Executor interface {
 	// Executed records the result of a command on one server. Every server reports it, and reports
 	// it again after a restart.
 	Executed(client, seq uint64, result []byte)
-}
-
-// Undoer is a Session that also judges the promise that an abandoned operation has no effect.
-type Undoer interface {
-	// Undone records that a server has reported the only attempt of an operation as lost.
-	Undone(client, seq uint64)
 }
 
 // Interpreter is a Session that can explain an answer in words.

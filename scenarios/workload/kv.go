@@ -346,9 +346,6 @@ func (s *kvSession) Abandon(id, seq, _ uint64) {
 	s.takeLease(id, seq)
 }
 
-// Undone implements Undoer.
-func (s *kvSession) Undone(id, seq uint64) { s.history.Undo(id, seq) }
-
 // takeLease removes an operation from the outstanding lease reads, and reports whether it was
 // there.
 func (s *kvSession) takeLease(id, seq uint64) bool {
@@ -392,9 +389,6 @@ func (s *kvSession) Describe(dst []byte, client, seq uint64) []byte {
 
 // Judge implements Session.
 func (s *kvSession) Judge(order []checker.Execution, budget uint64) Judgement {
-	if s.plan.OnlyClients {
-		return JudgementOf(s.checker.CheckIndexes(&s.history, budget))
-	}
 	s.checker.TrustOrder = s.plan.TrustOrder
 	return JudgementOf(s.checker.Check(&s.history, order, budget))
 }

@@ -42,11 +42,7 @@ func (w *Watcher) Conclude() (judgement workload.Judgement) {
 			w.AddFinding(checker.SessionOrder, "session-ended-early", 0, err.Error())
 		}
 		for _, seq := range cl.Undone() {
-			if session, ok := w.Config.Session.(workload.Undoer); w.Config.OnlyClients && ok {
-				session.Undone(cl.ID(), seq)
-			} else {
-				w.Checker.Undone(cl.ID(), seq)
-			}
+			w.Checker.Undone(cl.ID(), seq)
 			w.Tally.Undone++
 		}
 	}

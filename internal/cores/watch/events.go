@@ -255,17 +255,9 @@ func (n *Server) StartRefused(err error, excused bool) {
 		n.watcher.Tally.StartsRefused++
 		n.watcher.Story.StartRefused(&n.Told, err)
 		n.Health.Disturbed(n.watcher.Run.Now())
-		n.Health.Failed = !excused
 		if excused {
 			n.watcher.disks.StartRefused(&n.Node, err)
 		}
-	}
-}
-
-// Failed is called when the process ends by itself, and no fault explains that.
-func (n *Server) Failed() {
-	if n != nil {
-		n.Health.Failed = true
 	}
 }
 
@@ -289,9 +281,6 @@ func (n *Server) ProcessEnded(how stage.DeathCause) {
 	if n != nil {
 		n.processEnded(how)
 		n.Health.Down = n.watcher.Run.Now()
-		if how == stage.Crashed || how == stage.PowerLost || how == stage.Removed {
-			n.Health.Failed = false
-		}
 	}
 }
 
@@ -507,10 +496,7 @@ func (n *Server) Recovered(initial *raft.InitialState) {
 		} else {
 			n.watcher.Story.Started(&n.Told)
 		}
-		if !n.Health.Failed || !n.watcher.Config.OnlyClients {
-			n.Health.Disturbed(n.watcher.Run.Now())
-		}
-		n.Health.Failed = false
+		n.Health.Disturbed(n.watcher.Run.Now())
 	}
 }
 

@@ -70,7 +70,7 @@ func (w *World) Drill(how faults.Drill) bool {
 		w.watch.Tell(kind.DrillGivenUp, why)
 		return false
 	}
-	if w.watch == nil || w.config.Watch.OnlyClients {
+	if w.watch == nil {
 		return true // a drill changes nothing in the run
 	}
 	w.stage.Code = sim.TestedCode

@@ -21,9 +21,6 @@ import (
 func (n *node) terminate() {
 	cause, down := n.Death, n.Downtime
 	n.watch.ProcessEnding(cause)
-	if cause == stage.Panicked || cause == stage.Halted && down == 0 {
-		n.watch.Failed()
-	}
 	if n.server != nil { // it is nil if the server panicked while it started
 		caller := n.world.enterTestedCode()
 		n.server.Close()

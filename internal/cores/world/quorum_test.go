@@ -119,19 +119,15 @@ func TestWithoutWorkingQuorumNothingIsReported(t *testing.T) {
 	}
 }
 
-// Clients cannot tell a server that no fault has struck from one that works. So if all servers panic,
-// judges of clients alone report that a client got no answer. The other judges report the panics.
-func TestPanickingServersShouldWork(t *testing.T) {
-	for _, only := range []bool{false, true} {
-		found := unanswered(t, func(c *Config) {
-			c.Watch.OnlyClients = only
-			c.NewCore = func(cfg raft.Config, now int64, initial raft.InitialState) (server.Core, error) {
-				core, err := raft.New(cfg, now, initial)
-				return panickingCore{core, "Step"}, err
-			}
-		})
-		if (found != nil) != only {
-			t.Errorf("only judges of clients: %v: found %v", only, found)
+// If all servers panic, the checkers report the panics, and not that a client got no answer.
+func TestPanickingServersAreNoQuorum(t *testing.T) {
+	found := unanswered(t, func(c *Config) {
+		c.NewCore = func(cfg raft.Config, now int64, initial raft.InitialState) (server.Core, error) {
+			core, err := raft.New(cfg, now, initial)
+			return panickingCore{core, "Step"}, err
 		}
+	})
+	if found != nil {
+		t.Error(found)
 	}
 }

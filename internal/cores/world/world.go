@@ -87,7 +87,7 @@ func (w *World) reset(v *sim.Vocabulary, c Config) error {
 	}
 	c.Application = workload.Guard(c.Application)
 	w.adapt(&c)
-	c.Plan.TrustOrder, c.Plan.OnlyClients = c.Watch.NoSecondJudge, c.Watch.OnlyClients
+	c.Plan.TrustOrder = c.Watch.NoSecondJudge
 	w.config = c
 	if w.session = c.Session; w.session == nil {
 		w.session = c.Application.NewSession()

@@ -76,16 +76,12 @@ type Health struct {
 	Since   sim.Time // may lie in the future: a disk stalls until then
 	Down    sim.Time // when the process last ended
 	Damaged bool     // a fault has damaged the disk
-	Failed  bool     // the process has ended or refused to start, and no fault explains that
 }
 
 // Disturbed notes that the server does not work before a time.
 func (h *Health) Disturbed(until sim.Time) { h.Since = max(h.Since, until) }
 
 // RunsSince reports whether a server has worked since a time. Its disk may have lost data before.
-// Clients cannot tell why a server is down. So with OnlyClients, a server that no fault has struck
-// should work, even if it has failed.
 func (n *Node) RunsSince(at sim.Time) bool {
-	running := n.Host.Running() || n.Health.Failed && n.Cluster.Config.OnlyClients
-	return running && !n.Host.Paused() && n.Health.Since <= at
+	return n.Host.Running() && !n.Host.Paused() && n.Health.Since <= at
 }

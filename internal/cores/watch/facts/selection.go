@@ -32,9 +32,6 @@ type Selection struct {
 	NoAnswers    bool // no judge searches for a legal order of the answers that clients received
 	// Answers that the order of the log explains are not judged in a second way.
 	NoSecondJudge bool
-	// OnlyClients: answers are judged by nothing that clients do not see. The order of the log is left
-	// out, and the log indexes in the answers are judged instead.
-	OnlyClients bool
 	// No situation is counted, nor how old the answers to reads are, nor what optimisations do. No
 	// judge needs these counts. Servers are looked at only when their core returns a Ready.
 	NoSituations bool
@@ -99,15 +96,12 @@ func SelectionFor(signature string) Selection {
 		"LOCK/resource-went-back", "LOCK/child-outlives-owner", "LOCK/lease-cut-short", "LOCK/number-given-twice":
 		few.NoStates, few.NoAnswers = false, false
 		few.NoSecondJudge = true
-	case "LIN/index-went-back", "LIN/index-taken-twice", "LIN/states-differ-at-index", "LIN/index-without-state":
-		few.NoStates, few.NoAnswers = false, false
-		few.NoSecondJudge, few.OnlyClients = true, true
 	case "DUR/acknowledged-uncommitted", "DUR/acknowledged-unapplied", "DUR/acknowledged-unexecuted", "SESS/number-skipped",
 		"SESS/read-ahead-of-state", "SESS/session-ended-early", "SESS/log-time-leapt", "ROUTE/request-swallowed":
 		few.NoRequests, few.NoStates = false, false
 	case "DUR/commit-not-on-disk", "DUR/gap-on-disk", "DUR/stored-differs", "DUR/compacted-before-snapshot", "DUR/recovered-differs",
 		"DUR/joined-otherwise", "DUR/recovery-failed", "DUR/recovery-misreported", "DUR/recovery-lost-writes", "DUR/damage-not-recognised",
-		"DUR/damage-forgotten", "DUR/mark-went-back", "DUR/refused-needlessly", "DUR/server-halted", "DUR/power-loss-not-survived",
+		"DUR/damage-forgotten", "DUR/mark-went-back", "DUR/refused-needlessly", "DUR/server-halted",
 		"DUR/returned-without-majority", "DUR/version-forgotten", "DUR/replica-does-not-start", "DUR/replica-halted":
 		few.NoDisks = false
 	case "DUR/image-not-recovered", "DUR/image-damaged", "DUR/image-differs":
