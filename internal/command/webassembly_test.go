@@ -70,7 +70,7 @@ func TestOtherFilesOfWebAssemblyOpen(t *testing.T) {
 	enterWebAssembly(t)
 	simrun(t, cli.ExitPass, "explain small.record", "CRASH/program-ended", "The setting quick_start is 1", "The program does not end by itself")
 	simrun(t, cli.ExitPass, "view small.record", "small.html")
-	simrun(t, cli.ExitViolation, "report store -v", "6 runs", panicOfWebAssembly, storedFinding, "What broke", "never called guest.Elected")
+	simrun(t, cli.ExitViolation, "report store -v", "6 runs", panicOfWebAssembly, storedFinding, "What broke", "two leaders in a term (the program never called guest.Elected)")
 
 	must(0, os.Mkdir("servers", 0o755))
 	simrun(t, cli.ExitPass, "init cluster servers")

@@ -69,7 +69,7 @@ func (r *Report) Summary(o *Outline, verbose bool, fold func(campaign.Command) s
 		if e, found := exemptionNamed(used.Name); found {
 			s.Exemptions.Add(e)
 		} else {
-			s.Unchecked = append(s.Unchecked, line("%s", used.Doc))
+			s.Unchecked = append(s.Unchecked, uncheckedWords(used.Doc))
 		}
 	}
 	if len(r.Nights) > 0 && r.Last().Inconclusive > 0 {
@@ -155,6 +155,14 @@ func (r *Report) broadEntries() (places []string) {
 		}
 	}
 	return places
+}
+
+// uncheckedWords gives the stored sentence of an exemption the form that those of this version have in the summary.
+func uncheckedWords(doc string) string {
+	if subject, reason, ok := strings.Cut(doc, " not checked: "); ok {
+		return line("%s (%s)", subject, reason)
+	}
+	return line("%s", doc)
 }
 
 // exemptionNamed does not find an exemption that only another version has.
