@@ -31,7 +31,7 @@ fractions() { seq -f "%g-of-$1" "$1"; }
 
 # stage_cross compiles the packages that differ on arm64, and the program for browsers.
 stage_cross() {
-	GOOS=linux GOARCH=arm64 CGO_ENABLED=0 go vet ./cmd/simrun ./internal/{engine,servers,gotest,command,bundle,crash,dev}/... ./internal/engine/native/testdata/guest
+	GOOS=linux GOARCH=arm64 CGO_ENABLED=0 go vet ./cmd/simrun ./internal/{engine,servers,gotest,cli/enginecmd,bundle,crash,dev}/... ./internal/engine/native/testdata/guest
 	GOOS=js GOARCH=wasm build simrun.wasm -trimpath # with the flag of simrun view, so that Go compiles it only once
 }
 
@@ -97,7 +97,7 @@ folders_of_part() {
 	while read -r folder; do
 		folder=${folder#"$PWD"/} last=others
 		for part in $parts; do [[ $folder/ != "$part"/* ]] || last=$part; done
-		[[ $last != "$1" || $folder =~ ^internal/(command|dev/pagetest|dev/grid)$ ]] || echo "$folder"
+		[[ $last != "$1" || $folder =~ ^internal/(cli/enginecmd|dev/pagetest|dev/grid)$ ]] || echo "$folder"
 	done
 }
 
@@ -106,7 +106,7 @@ test_package() { go test -C "$1" -timeout="$test_limit" .; }
 parts_command() { echo TestExportedTest && fractions 2 | sed 's|^|TestGridOfFailingTests/|'; }
 
 # stage_command TEST[/PART] has the tests of the command that have a long form. .ci/run has the others.
-stage_command() { long_test ./internal/command "$1"; }
+stage_command() { long_test ./internal/cli/enginecmd "$1"; }
 
 # long_test PACKAGE TEST[/PART] runs one test, or a part of its cases.
 long_test() {
@@ -161,7 +161,7 @@ stage_gotools() {
 	build simrun
 	GOBIN=$work go install github.com/go-delve/delve/cmd/dlv@v1.27.2
 	GOBIN=$work go install gotest.tools/gotestsum@v1.13.0
-	RAFTSIM_GO_TOOLS=$work go test -timeout=20m -run '^(TestDelve|TestGotestsum)' ./internal/command
+	RAFTSIM_GO_TOOLS=$work go test -timeout=20m -run '^(TestDelve|TestGotestsum)' ./internal/cli/enginecmd
 }
 
 stage_kill() { RAFTSIM_KILL_ROUNDS=${RAFTSIM_KILL_ROUNDS:-100} go test -timeout="$test_limit" ./raft/server -run TestKilledMembers; }
@@ -184,7 +184,7 @@ stage_32bit() { on_32_bits "$seeds" "$test_limit"; }
 stage_wasm() { in_webassembly "$seeds"; }
 stage_race() { with_race_detector "$seeds" "$test_limit"; }
 
-parts_arm64() { printf '%s\n' engine/build:{stamps,godebug,others} engine/native:{kernel,others} engine/linux/{files,system,sockets} command; }
+parts_arm64() { printf '%s\n' engine/build:{stamps,godebug,others} engine/native:{kernel,others} engine/linux/{files,system,sockets} cli/enginecmd; }
 
 # stage_arm64 PACKAGE[:GROUP] runs the tests of a package below internal on an emulated arm64. It leaves out a test that moves the
 # go command. The comparisons with the real kernel use /tmp, because a shared folder does not behave as a disk does.
@@ -198,7 +198,7 @@ stage_arm64() {
 	engine/build:stamps) script="$tests -test.run ^TestStamp" ;;
 	engine/build:godebug) script="$tests -test.run ^TestGodebug" ;;
 	engine/build:others) script="$tests -test.skip '^TestBinaryDependsOnNoFolder|^TestStamp|^TestGodebug'" ;;
-	command) script="$tests -test.run '^Test(TestsStartPrograms|Cover|NativeTests|RacesOfTests|RaceAndDeadlockOfAServer)\$'" ;;
+	cli/enginecmd) script="$tests -test.run '^Test(TestsStartPrograms|Cover|NativeTests|RacesOfTests|RaceAndDeadlockOfAServer)\$'" ;;
 	*) script="TMPDIR=/tmp $tests" ;;
 	esac
 	GOARCH=arm64 CGO_ENABLED=0 go test -c -o "$work/arm64/bin/" "./internal/$package"

@@ -14,7 +14,7 @@ trap 'rm -rf "$common"' EXIT
 last_release=2ea5a254
 
 # The folders of the modules that have packages. Each has the path raftsim/FOLDER, except the example docs/counter.
-modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted/simclient internal/command/cifiles/nights docs/counter)
+modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted/simclient internal/cli/cifiles/nights docs/counter)
 examples=($(dirname scenarios/hosted/examples/*/go.mod)) # modules whose servers take minutes to build; .ci/run does not start those
 
 # The help of a script is the comment at its top.

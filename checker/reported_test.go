@@ -28,7 +28,7 @@ func TestReportedRulesAreInTheTable(t *testing.T) {
 			return slices.ContainsFunc(f.Imports, func(i *ast.ImportSpec) bool { return i.Path.Value == `"raftsim/checker"` })
 		})
 		name := filepath.ToSlash(dir)
-		ownTable := name == "../internal/paxos/cluster" || name == "../internal/gotest" || name == "../internal/command" || name == "../internal/dev/knownbugs" ||
+		ownTable := name == "../internal/paxos/cluster" || name == "../internal/gotest" || name == "../internal/cli/enginecmd" || name == "../internal/dev/knownbugs" ||
 			strings.HasPrefix(name, "../internal/servers/")
 		if !judging || ownTable {
 			continue

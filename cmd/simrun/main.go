@@ -7,7 +7,7 @@ package main
 import (
 	"os"
 
-	"raftsim/internal/command"
+	"raftsim/internal/cli/enginecmd"
 )
 
-func main() { os.Exit(command.Main(os.Args[1:], os.Stdout, os.Stderr)) }
+func main() { os.Exit(enginecmd.Main(os.Args[1:], os.Stdout, os.Stderr)) }

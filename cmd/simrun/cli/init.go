@@ -15,10 +15,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/cli/cifiles"
 	"raftsim/internal/cli/exit"
 	"raftsim/internal/cli/layout"
 	"raftsim/internal/cli/target"
-	"raftsim/internal/command/cifiles"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )

@@ -16,8 +16,8 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/document"
 	"raftsim/internal/cli/exit"
+	"raftsim/internal/cli/subject"
 	"raftsim/internal/cli/target"
-	"raftsim/internal/command/subject"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )

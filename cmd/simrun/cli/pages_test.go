@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/bundle"
-	"raftsim/internal/command/subject"
+	"raftsim/internal/cli/subject"
 	"raftsim/scenarios"
 )
 

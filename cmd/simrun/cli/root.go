@@ -13,8 +13,8 @@ import (
 	"raftsim/internal/cli/runcmd"
 	"raftsim/internal/cli/showcmd"
 	"raftsim/internal/cli/storecmd"
+	"raftsim/internal/cli/subject"
 	"raftsim/internal/cli/usage"
-	"raftsim/internal/command/subject"
 )
 
 // addCommands adds the commands, in groups by what a user has.

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftsim/internal/cli/help"
-	"raftsim/internal/command/subject"
+	"raftsim/internal/cli/subject"
 )
 
 // extend gives the command line the flags and commands of Options.Source. Commands that test nothing accept these

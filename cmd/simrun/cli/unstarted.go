@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/command/subject"
+	"raftsim/internal/cli/subject"
 	"raftsim/internal/store/night"
 	"raftsim/scenarios"
 )

@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/cli/document"
 	"raftsim/internal/cli/exit"
 	"raftsim/internal/cli/layout"
-	"raftsim/internal/command/subject"
+	"raftsim/internal/cli/subject"
 	"raftsim/internal/report/status"
 	"raftsim/internal/tools/campaign"
 	"raftsim/sim"

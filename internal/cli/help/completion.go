@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftsim/internal/cli/listcmd"
+	"raftsim/internal/cli/subject"
 	"raftsim/internal/cli/usage"
-	"raftsim/internal/command/subject"
 	"raftsim/internal/tools/measure"
 )
 

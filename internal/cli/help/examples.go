@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/command/subject"
+	"raftsim/internal/cli/subject"
 )
 
 // helpOf returns the examples of a command, and the groups of its flags.

@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftsim/internal/cli/layout"
+	"raftsim/internal/cli/subject"
 	"raftsim/internal/cli/target"
 	"raftsim/internal/cli/usage"
-	"raftsim/internal/command/subject"
 	"raftsim/internal/report/wrap"
 )
 

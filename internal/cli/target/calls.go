@@ -9,7 +9,7 @@ import (
 
 	"raftsim/internal/cli/exit"
 	"raftsim/internal/cli/layout"
-	"raftsim/internal/command/subject"
+	"raftsim/internal/cli/subject"
 	"raftsim/internal/report/summary"
 	"raftsim/internal/tools/campaign"
 	"raftsim/sim"

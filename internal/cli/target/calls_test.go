@@ -3,7 +3,7 @@ package target
 import (
 	"testing"
 
-	"raftsim/internal/command/subject"
+	"raftsim/internal/cli/subject"
 )
 
 // The commands in reports begin with all that the program needs.

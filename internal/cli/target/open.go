@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"raftsim/internal/command/subject"
+	"raftsim/internal/cli/subject"
 )
 
 // Open asks Options.Source what the command tests, and makes that the subject of all later steps.

@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"time"
 
-	"raftsim/internal/command/subject"
+	"raftsim/internal/cli/subject"
 	"raftsim/internal/past/webassembly"
 	"raftsim/internal/run/recordfile"
 	"raftsim/internal/run/seedflags"

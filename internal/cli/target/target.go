@@ -10,7 +10,7 @@ import (
 
 	"raftsim/internal/bundle"
 	"raftsim/internal/cli/console"
-	"raftsim/internal/command/subject"
+	"raftsim/internal/cli/subject"
 	"raftsim/scenarios"
 )
 

@@ -282,8 +282,8 @@ func TestBugsBesideExemptionsAreFound(t *testing.T) {
 
 // besideElsewhere names the exemptions of other engines, by the package that plants bugs beside them.
 var besideElsewhere = map[string]string{
-	"internal/command":  "allow-timing unused-snapshots",
-	"internal/dev/grid": "lease-clocks",
+	"internal/cli/enginecmd": "allow-timing unused-snapshots",
+	"internal/dev/grid":      "lease-clocks",
 	"internal/servers/cluster": "exit-on-full-disk no-answer-in-faults exit-on-disk-error damaged-server exit-allowed ignored-assertion only-errors " +
 		"left-out-by-judge retired-server unknown-term lost-votes no-inspections quiet-recovery other-godebug long-recovery exit-after-child",
 }

@@ -137,7 +137,7 @@ var (
 
 // isLeftToRun reports whether the night leaves out those tests of a folder that have no long form. .ci/run has all of them.
 func isLeftToRun(folder string) bool {
-	return folder == "internal/command" || strings.HasPrefix(folder, "scenarios/hosted/")
+	return folder == "internal/cli/enginecmd" || strings.HasPrefix(folder, "scenarios/hosted/")
 }
 
 func TestEachLongTestRunsOnce(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/command"
+	"raftsim/internal/cli/enginecmd"
 )
 
 func TestBundleGivesTheSameRun(t *testing.T) {
@@ -25,7 +25,7 @@ func TestBundleGivesTheSameRun(t *testing.T) {
 			check(t, os.WriteFile("store.proto", types, 0o644))
 			run := func(line string) (digest string) {
 				var out strings.Builder
-				if code := command.Main(strings.Fields(line), &out, &out); code != cli.ExitPass {
+				if code := enginecmd.Main(strings.Fields(line), &out, &out); code != cli.ExitPass {
 					t.Fatalf("%s: exit code %d\n%s", line, code, &out)
 				}
 				return regexp.MustCompile(`"digest": ?"\w+"`).FindString(out.String())

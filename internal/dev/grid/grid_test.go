@@ -14,7 +14,7 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/cli/document"
-	"raftsim/internal/command"
+	"raftsim/internal/cli/enginecmd"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/tools/campaign"
 )
@@ -158,7 +158,7 @@ func campaignOf(t *testing.T, bug, file, known string, flags ...string) result {
 		"--workers", "1", "--shrink", "0", "--hang", "0", "--format", "json",
 	}
 	var stdout, stderr bytes.Buffer
-	code := command.MainWithoutSeedFiles(append(args, flags...), &stdout, &stderr)
+	code := enginecmd.MainWithoutSeedFiles(append(args, flags...), &stdout, &stderr)
 	r := result{inputs: file + "\n" + known}
 	err := json.Unmarshal(stdout.Bytes(), &r.Report)
 	if err != nil || r.Campaign == nil || r.ExitCode != code {

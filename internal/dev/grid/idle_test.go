@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/command"
+	"raftsim/internal/cli/enginecmd"
 	"raftsim/internal/servers/workload"
 )
 
@@ -139,7 +139,7 @@ func TestNoIdleOrWeakerCheckShowsAFix(t *testing.T) {
 
 func simrunLine(line string) (code int, out string) {
 	var text bytes.Buffer
-	code = command.Main(strings.Fields(line), &text, &text)
+	code = enginecmd.Main(strings.Fields(line), &text, &text)
 	return code, text.String()
 }
 
@@ -179,7 +179,7 @@ func (r idleRow) recheck(t *testing.T, seedFile, store string, isFix bool) {
 			Findings []struct{ Identity, State string }
 		}
 	}
-	command.Main([]string{"report", store, "--format", "json"}, &text, io.Discard)
+	enginecmd.Main([]string{"report", store, "--format", "json"}, &text, io.Discard)
 	check(t, json.Unmarshal(text.Bytes(), &report))
 	for _, f := range report.Store.Findings {
 		if !strings.HasPrefix(f.Identity, r.rule) {

@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/command"
+	"raftsim/internal/cli/enginecmd"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/engine/native"
 )
@@ -91,7 +91,7 @@ func TestMistakesInProductionFiles(t *testing.T) {
 		text := strings.Replace(cell{bug: noBug, setup: named(m.setup)}.file(store), m.old, m.now, 1)
 		check(t, os.WriteFile(filepath.Join(folder, "cluster.toml"), []byte(text), 0o644))
 		var out bytes.Buffer
-		code := command.Main([]string{"run", "calm", "--cluster", folder, "--out", folder}, &out, &out)
+		code := enginecmd.Main([]string{"run", "calm", "--cluster", folder, "--out", folder}, &out, &out)
 		if got := strings.Join(strings.Fields(out.String()), " "); code != m.code || !strings.Contains(got, m.want) {
 			t.Errorf("%s: exit code %d, want %d and %q:\n%s", m.now, code, m.code, m.want, got)
 		}
@@ -137,7 +137,7 @@ func TestRepliesOfGRPC(t *testing.T) {
 		folder := t.TempDir()
 		check(t, os.WriteFile(filepath.Join(folder, "cluster.toml"), fmt.Appendf(nil, repliesFile, server, c.when, c.fields, c.rule), 0o644))
 		var out bytes.Buffer
-		code := command.Main([]string{"run", "calm", "--cluster", folder, "--out", folder}, &out, &out)
+		code := enginecmd.Main([]string{"run", "calm", "--cluster", folder, "--out", folder}, &out, &out)
 		got := strings.Join(strings.Fields(out.String()), " ")
 		if code != c.code || !strings.Contains(got, c.want) || strings.Contains(got, `"stale"`) {
 			t.Errorf("%#v: exit code %d:\n%s", c, code, got)
@@ -152,7 +152,7 @@ func TestEtcdWithoutGo(t *testing.T) {
 	}
 	var out bytes.Buffer
 	args := []string{"campaign", "calm", "--seeds", "1-3", "--cluster", "../../../scenarios/hosted/examples/etcd/grpc.toml", "--out", t.TempDir(), "--format", "json"}
-	code := command.Main(args, &out, io.Discard)
+	code := enginecmd.Main(args, &out, io.Discard)
 	var r cli.Report
 	check(t, json.Unmarshal(out.Bytes(), &r))
 	if c := r.Evidence.Counts; code != cli.ExitPass || c.Replaced == 0 || c.Answered.Of("cas") == 0 {

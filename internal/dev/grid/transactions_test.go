@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/command"
+	"raftsim/internal/cli/enginecmd"
 	"raftsim/internal/dev/testlevel"
 )
 
@@ -62,7 +62,7 @@ func TestTransactionsInARecord(t *testing.T) {
 	}
 	prints := func(want string, args ...string) {
 		var text strings.Builder
-		code := command.MainWithoutSeedFiles(args, &text, &text)
+		code := enginecmd.MainWithoutSeedFiles(args, &text, &text)
 		if code > cli.ExitViolation || !strings.Contains("\n"+text.String(), want) {
 			t.Fatalf("%v: want %q; got exit code %d and %s", args, want, code, &text)
 		}

@@ -92,13 +92,12 @@ var layers = []struct {
 }{
 	{folder: "internal/dev"},
 	{folder: "internal/cores", users: []string{"scenarios", "internal/paxos/cluster", "internal/tools/..."}},
-	{folder: "internal/cli", users: []string{"cmd/simrun/cli"}},
-	{folder: "internal/command", users: []string{"cmd/...", "internal/cli/..."}},
+	{folder: "internal/cli", users: []string{"cmd/..."}},
 	{folder: "internal/past/versions", users: []string{"scenarios", "internal/servers/nemesis"}},
-	{folder: "internal/gotest", users: []string{"internal/command"}},
-	{folder: "internal/servers", users: []string{"internal/command", "internal/dev/...", "scenarios/servers"}},
+	{folder: "internal/gotest", users: []string{"internal/cli/enginecmd"}},
+	{folder: "internal/servers", users: []string{"internal/cli/enginecmd", "internal/dev/...", "scenarios/servers"}},
 	{folder: "internal/engine", users: []string{
-		"internal/servers/...", "internal/gotest", "internal/command", "internal/dev/...",
+		"internal/servers/...", "internal/gotest", "internal/cli/enginecmd", "internal/dev/...",
 		"internal/bundle", "internal/run/origin", // their rows permit only package program, which is plain data
 	}},
 }
@@ -179,9 +178,9 @@ var table = []room{
 	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker", "internal/check/txn", "internal/run/savedtext"}},
 	{name: "internal/tools/campaign", floor: 6, below: 6, imports: []string{"internal/tools/shrink", "internal/run/further", "internal/run/recordfile", "internal/store/plaindata", "internal/past/oldnames"}},
 	{name: "internal/report/nightreport", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/shrink"}},
-	{name: "internal/command/subject", floor: 6, imports: []string{"sim", "internal/bundle", "internal/check/evidence", "internal/report/status", "internal/report/summary", "internal/run/further", "internal/run/redact", "scenarios", "internal/tools/campaign", "scenarios/record"}},
+	{name: "internal/cli/subject", floor: 6, imports: []string{"sim", "internal/bundle", "internal/check/evidence", "internal/report/status", "internal/report/summary", "internal/run/further", "internal/run/redact", "scenarios", "internal/tools/campaign", "scenarios/record"}},
 	{name: "internal/run/recordfile internal/tools/measure internal/tools/shrink internal/tools/likelihood", floor: 6, below: 6},
-	{name: "internal/command/cifiles", floor: 6, imports: []string{"internal/command/subject", "internal/tools/campaign"}},
+	{name: "internal/cli/cifiles", floor: 6, imports: []string{"internal/cli/subject", "internal/tools/campaign"}},
 	{name: "internal/store", floor: 6, imports: []string{"internal/run/seedflags", "internal/check/evidence", "internal/check/fisher", "internal/check/names", "internal/crash/fingerprint", "internal/past/oldnames", "internal/past/webassembly"}},
 	{name: "internal/past/oldnames", floor: 6, imports: []string{"checker", "internal/check/names"}}, // only the readers of files import it
 	{name: "internal/store/plaindata", floor: 6},
@@ -283,8 +282,8 @@ var table = []room{
 	{name: "internal/cli/campaigncmd", floor: 11, below: 11, imports: []string{"internal/cli/showcmd"}},
 	{name: "internal/cli/help", floor: 11, below: 11, imports: []string{"internal/cli/listcmd"}},
 	{name: "cmd/simrun/cli", floor: 12, below: 12},
-	{name: "cmd/simrun", floor: 12, below: 7, imports: []string{"cmd/simrun/cli", "internal/command"}},
-	{name: "internal/command internal/dev/knownbugs", floor: 12, below: 7, imports: []string{"cmd/simrun/cli"}},
+	{name: "cmd/simrun", floor: 12, below: 7, imports: []string{"cmd/simrun/cli", "internal/cli/enginecmd"}},
+	{name: "internal/cli/enginecmd internal/dev/knownbugs", floor: 12, below: 7, imports: []string{"cmd/simrun/cli"}},
 	{name: "scenarios/servers", floor: 12, imports: []string{"scenarios", "internal/servers/cluster", "internal/servers/programs"}},
 	// The example of docs/raft/your-own-raft.md is copied out of this module.
 	{name: "scenarios/naive", floor: 12, imports: []string{"raft", "raft/server", "scenarios", "cmd/simrun/cli"}},

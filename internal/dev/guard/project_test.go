@@ -25,9 +25,9 @@ func TestProjectIsDeterministic(t *testing.T) {
 func TestLayersOfTheProject(t *testing.T) {
 	_, rules := guard.Project()
 	for from, forbidden := range map[string][]string{
-		"internal/engine/":  {"internal/servers", "internal/gotest", "internal/command", "internal/bundle", "internal/cores/world", "internal/tools/campaign"},
-		"internal/servers/": {"internal/gotest", "internal/command"},
-		"internal/gotest":   {"internal/servers", "internal/command"},
+		"internal/engine/":  {"internal/servers", "internal/gotest", "internal/cli/enginecmd", "internal/bundle", "internal/cores/world", "internal/tools/campaign"},
+		"internal/servers/": {"internal/gotest", "internal/cli/enginecmd"},
+		"internal/gotest":   {"internal/servers", "internal/cli/enginecmd"},
 		"cmd/simrun/cli":    {"internal/servers", "internal/gotest", "internal/engine/native", "internal/engine/build"},
 		"cmd/":              {"internal/dev"},
 		"scenarios":         {"internal/dev"},

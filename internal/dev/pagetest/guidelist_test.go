@@ -36,9 +36,9 @@ var guides = map[string]guide{
 			"$night":       "night=2027-03-31",
 		},
 	},
-	"../internal/command/cifiles/README.md": {leftOut: map[string]string{"simrun.sh watch": "it needs a running night and S3, which .ci/nightly slurm has"}},
-	"raft/seeds.md":                         {folder: "docs/counter", replace: []string{"$(git rev-parse HEAD)", "156f758806dd20ffb713ed887a6d4a82e0839415"}},
-	"servers/python-client.md":              {},
+	"../internal/cli/cifiles/README.md": {leftOut: map[string]string{"simrun.sh watch": "it needs a running night and S3, which .ci/nightly slurm has"}},
+	"raft/seeds.md":                     {folder: "docs/counter", replace: []string{"$(git rev-parse HEAD)", "156f758806dd20ffb713ed887a6d4a82e0839415"}},
+	"servers/python-client.md":          {},
 	"failures/edits.md": {
 		prepare: fixedBug,
 		replace: []string{"FILE", lostFile},
@@ -63,7 +63,7 @@ var guides = map[string]guide{
 	"ci/bundles.md":                {prepare: starter, folder: "demo"},
 	"ci/release-gate.md":           {needs: "jq", prepare: starter, folder: "demo", replace: []string{"2000", "200", "2300", "2010"}},
 	"start/upgrading.md": {
-		prepare: starter + `cp internal/command/testdata/42a42530/{lost.seed,cluster.toml} demo && sed -i '/folder.Sync()/d' demo/sim/server/main.go`,
+		prepare: starter + `cp internal/cli/enginecmd/testdata/42a42530/{lost.seed,cluster.toml} demo && sed -i '/folder.Sync()/d' demo/sim/server/main.go`,
 		folder:  "demo",
 		exits:   map[string]int{"replay": 1},
 	},

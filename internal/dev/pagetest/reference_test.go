@@ -15,7 +15,7 @@ import (
 
 // Other tests run the code of the page: the starter of docs/servers/real-servers.md, and an example of package simclient.
 func TestListingsOfTheClient(t *testing.T) {
-	compareListings(t, "docs/servers/write-a-client.md", 2, "internal/command/start/sim/client/main.go.txt", "scenarios/hosted/simclient/example_test.go")
+	compareListings(t, "docs/servers/write-a-client.md", 2, "internal/cli/enginecmd/start/sim/client/main.go.txt", "scenarios/hosted/simclient/example_test.go")
 }
 
 // Only its first listing is a whole function.
@@ -57,7 +57,7 @@ func withoutTabs(code string) string { return strings.ReplaceAll(code, "\t", "")
 func TestFilesToCopyHaveTheNewestBehaviour(t *testing.T) {
 	key, found := regexp.MustCompile(`(?m)^\s*(?:run\.)?behaviour\s*=\s*(\d+)`), 0
 	root := os.DirFS("../../..")
-	for _, top := range []string{"README.md", "docs", "testdata/library", "internal/command/start", "internal/command/python"} {
+	for _, top := range []string{"README.md", "docs", "testdata/library", "internal/cli/enginecmd/start", "internal/cli/enginecmd/python"} {
 		err := fs.WalkDir(root, top, func(name string, entry fs.DirEntry, err error) error {
 			if err != nil || entry.IsDir() {
 				return err

@@ -11,7 +11,7 @@ import (
 
 // Another hash would tell replays and stores that a user has changed the file.
 func TestReleasedFilesKeepTheHashOfTheirConfiguration(t *testing.T) {
-	const samples, examples = "../../command/testdata/", "../../../scenarios/hosted/examples/"
+	const samples, examples = "../../cli/enginecmd/testdata/", "../../../scenarios/hosted/examples/"
 	for seedFile, clusterFile := range map[string]string{
 		samples + "6f751d4e/small.seed":                samples + "6f751d4e/cluster.toml",
 		samples + "a7cda2a8/lost.seed":                 samples + "a7cda2a8/cluster.toml",
