@@ -350,8 +350,9 @@ func (a *app) checkCampaign(names []string, f *campaignFlags) (err error) {
 		Catalogue: a.Catalogue(), Scenarios: names, Seeds: seeds, Shard: shard, Time: f.time, Workers: f.workers, Set: f.set, Hang: f.hang,
 		StopAt: f.stopAt, KeepRuns: listedRuns, Known: known, Out: f.out, Hints: a.Hints, Shrink: f.shrink, ShrinkRuns: f.shrinkRuns,
 		Experiments: f.experiments, PutLast: f.source.PutLast, Tests: f.source.Tests, Build: f.source.Build, BuildRest: f.source.BuildRest,
+		NoSecondRun: a.Subject().Omitted.Checks,
 	}
-	if a.Subject().NoSeedFiles {
+	if a.Subject().Omitted.SeedFiles {
 		f.config.Out = ""
 	}
 	return nil

@@ -61,8 +61,8 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 		call.Arguments = []string{programs.FlagCluster, path}
 	}
 	call.Arguments = append(append(call.Arguments, c.flags()...), s.cover.arguments()...)
-	setup := clusterSetup{system: c.system, covered: s.cover.profile != ""}
-	return &subject.Subject{Catalogue: c.catalogue, Call: call, Name: c.name(), Setup: setup, Needs: c.needs(), NoSeedFiles: s.noSeedFiles}, nil
+	setup := clusterSetup{system: c.system, unchecked: s.cover.profile != "" || s.omitted.Checks}
+	return &subject.Subject{Catalogue: c.catalogue, Call: call, Name: c.name(), Setup: setup, Needs: c.needs(), Omitted: s.omitted}, nil
 }
 
 func (s *source) load(path string, m remembered) (c *openedCluster, err error) {

@@ -24,17 +24,13 @@ import (
 
 // Main runs the command line args, and returns the exit code.
 func Main(args []string, stdout, stderr io.Writer) int {
-	return mainWith(newSource(), args, stdout, stderr)
+	return MainWithout(subject.Omitted{}, args, stdout, stderr)
 }
 
-// MainWithoutSeedFiles is Main for tests that read only the verdicts of many short campaigns. A seed file costs seven further runs.
-func MainWithoutSeedFiles(args []string, stdout, stderr io.Writer) int {
+// MainWithout is Main for tests that read only the verdicts of many short campaigns.
+func MainWithout(work subject.Omitted, args []string, stdout, stderr io.Writer) int {
 	s := newSource()
-	s.noSeedFiles = true
-	return mainWith(s, args, stdout, stderr)
-}
-
-func mainWith(s *source, args []string, stdout, stderr io.Writer) int {
+	s.omitted = work
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	if err != nil {
 		fmt.Fprintln(stderr, "simrun:", err)
@@ -55,7 +51,7 @@ type source struct {
 	packedFlags gotest.Flags      // of the command bundle
 	packedPaths []string          // its flag --include
 
-	noSeedFiles bool
+	omitted subject.Omitted
 }
 
 func newSource() *source { return &source{tests: make(map[string]*gotest.System)} }

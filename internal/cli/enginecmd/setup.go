@@ -15,8 +15,8 @@ import (
 
 // clusterSetup implements subject.Setup. Without a cache, each campaign repeats the check.
 type clusterSetup struct {
-	system  *cluster.System
-	covered bool // a further run would add to the coverage
+	system    *cluster.System
+	unchecked bool // a campaign makes no run before its own, for example because that would add to the coverage
 }
 
 func (s clusterSetup) Advice(r *record.Record) []string { return advice.On(r, s.system.Set) }
@@ -28,7 +28,7 @@ func (clusterSetup) Doubts(res *scenarios.Result) bool {
 }
 
 func (s clusterSetup) Control() *scenarios.Case {
-	if s.covered {
+	if s.unchecked {
 		return nil
 	}
 	return s.system.ControlCase()
@@ -44,7 +44,7 @@ func (clusterSetup) JudgeControl(res *scenarios.Result) evidence.Control {
 
 func (s clusterSetup) NeedsCheck() bool {
 	_, err := os.Stat(s.passedFile())
-	return err != nil && !s.covered
+	return err != nil && !s.unchecked
 }
 
 func (s clusterSetup) Passed() { _ = os.WriteFile(s.passedFile(), nil, 0o644) }

@@ -74,13 +74,19 @@ type Subject struct {
 	Call      Call
 	Name      string // for reports: "the servers of etcd/cluster.toml"
 	// Unused says how to test another subject, which the user may have meant.
-	Unused string
-	Setup  Setup // may be nil
-	Needs  []Need
-	// NoSeedFiles keeps a campaign from writing the seed files of its findings.
-	NoSeedFiles bool
+	Unused  string
+	Setup   Setup // may be nil
+	Needs   []Need
+	Omitted Omitted
 	// Reporter replaces the text of a campaign. It may be nil.
 	Reporter Reporter
+}
+
+// Omitted is the work that a campaign leaves out. Only tests of this project omit any.
+type Omitted struct {
+	SeedFiles bool // each costs seven further runs
+	// Checks are the run without faults, the self-check, and the second run of a failure. A campaign that must fail needs none.
+	Checks bool
 }
 
 // Need is a file or a folder that a finished program needs.

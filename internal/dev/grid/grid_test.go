@@ -15,6 +15,7 @@ import (
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/cli/document"
 	"raftsim/internal/cli/enginecmd"
+	"raftsim/internal/cli/subject"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/tools/campaign"
 )
@@ -148,7 +149,7 @@ func (c cell) campaign(t *testing.T, known string, flags ...string) result {
 	return campaignOf(t, c.bug.name, c.file(store), known, flags...)
 }
 
-// campaignOf runs it for the texts of a cluster.toml and a known.toml.
+// campaignOf runs it for the texts of a cluster.toml and a known.toml. Only a campaign that must fail has --stop-at.
 func campaignOf(t *testing.T, bug, file, known string, flags ...string) result {
 	folder := t.TempDir()
 	check(t, os.WriteFile(filepath.Join(folder, "cluster.toml"), []byte(file), 0o644))
@@ -158,7 +159,8 @@ func campaignOf(t *testing.T, bug, file, known string, flags ...string) result {
 		"--workers", "1", "--shrink", "0", "--hang", "0", "--format", "json",
 	}
 	var stdout, stderr bytes.Buffer
-	code := enginecmd.MainWithoutSeedFiles(append(args, flags...), &stdout, &stderr)
+	omitted := subject.Omitted{SeedFiles: true, Checks: slices.Contains(flags, "--stop-at")}
+	code := enginecmd.MainWithout(omitted, append(args, flags...), &stdout, &stderr)
 	r := result{inputs: file + "\n" + known}
 	err := json.Unmarshal(stdout.Bytes(), &r.Report)
 	if err != nil || r.Campaign == nil || r.ExitCode != code {

@@ -62,7 +62,7 @@ func TestTransactionsInARecord(t *testing.T) {
 	}
 	prints := func(want string, args ...string) {
 		var text strings.Builder
-		code := enginecmd.MainWithoutSeedFiles(args, &text, &text)
+		code := enginecmd.Main(args, &text, &text)
 		if code > cli.ExitViolation || !strings.Contains("\n"+text.String(), want) {
 			t.Fatalf("%v: want %q; got exit code %d and %s", args, want, code, &text)
 		}

@@ -36,7 +36,9 @@ type Config struct {
 	// PutLast: if a Go test takes longer, the other tests get all their seeds first; 0: keep the order. It has no effect with
 	// StopAt or Journal.
 	PutLast time.Duration
-	Tests   TestWatcher // may be nil
+	// NoSecondRun: a failing run is not repeated, so the campaign misses a system that is not deterministic.
+	NoSecondRun bool
+	Tests       TestWatcher // may be nil
 	// Build compiles the programs beside the runs, and calls ready with each position in Scenarios. Time begins when it
 	// returns, and its error ends the campaign. It may be nil.
 	Build func(ctx context.Context, ready func(scenario int)) error

@@ -155,6 +155,9 @@ func (c *Config) fromCheaperRun(k Kept) Kept {
 
 // repeatRun gives a finding the result or the problem of its second run. It returns false if an interrupt has stopped that run.
 func (c *Config) repeatRun(ctx context.Context, k *Kept, made *scenarios.Case) bool {
+	if c.NoSecondRun {
+		return true
+	}
 	again, diverged, err := Confirm(c.catalogueFor(ForConfirming), made, k.Result, c.Hang)
 	switch {
 	case ctx.Err() != nil && errors.As(err, new(*sim.StoppedError)):
