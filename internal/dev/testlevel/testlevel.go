@@ -1,7 +1,7 @@
 // Package testlevel tells a test how much to do. Only tests import it. There are four levels:
 //
 //	go test               the short forms, without the tests that build programs or drive a browser
-//	RAFTSIM_FULL=1        also those tests: .ci/run
+//	RAFTSIM_FULL=1        also those tests: .ci/prerelease. With RAFTSIM_REPEATS=0, not those that repeat a mechanism: .ci/run
 //	RAFTSIM_NIGHTLY=once  also the tests and cases that only the night has, with the sizes of the short forms: .ci/nightly --once
 //	RAFTSIM_NIGHTLY=1     the long forms of all tests: .ci/nightly
 package testlevel
@@ -33,6 +33,18 @@ func Costly(t testing.TB, reason string) {
 		t.Skipf("this test %s: RAFTSIM_FULL=1 go test runs it", reason)
 	}
 }
+
+// Repeats skips a test in .ci/run, because it repeats the mechanism of another test with other inputs. That other test must stay
+// in .ci/run. Call it in the function of the test, because .ci/prerelease selects the tests by that call.
+func Repeats(t testing.TB, other string) {
+	t.Helper()
+	if !WithRepeats() {
+		t.Skipf("this test repeats the mechanism of %s: .ci/prerelease runs it", other)
+	}
+}
+
+// WithRepeats reports whether a test also makes the cases that repeat its own mechanism. Call it in the function of the test, too.
+func WithRepeats() bool { return os.Getenv("RAFTSIM_REPEATS") != "0" }
 
 // Lacks skips a test that this machine cannot run, and calls [NoteSkipped].
 func Lacks(t testing.TB, why string) {
