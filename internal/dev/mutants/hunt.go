@@ -151,11 +151,13 @@ func (w *workshop) shrink(ctx context.Context, h hunt, bug changes, found hit, o
 	} {
 		const exitViolation = 1
 		cmd := exec.CommandContext(ctx, simrun, args...)
-		out, err := cmd.CombinedOutput()
+		var progress bytes.Buffer
+		cmd.Stderr = &progress
+		out, err := cmd.Output()
 		if err != nil && cmd.ProcessState.ExitCode() != exitViolation {
-			return "", fmt.Errorf("seed %d breaks %s, but simrun %s fails: %w\n%s", found.seed, found.rule, args[0], err, out)
+			return "", fmt.Errorf("seed %d breaks %s, but simrun %s fails: %w\n%s", found.seed, found.rule, args[0], err, &progress)
 		}
-		report = string(out)
+		report, _, _ = strings.Cut(string(out), "\nreproduce:") // its commands name a program that the workshop deletes
 	}
 	return report, nil
 }
