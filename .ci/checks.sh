@@ -1,7 +1,7 @@
 # The finite checks that take too long for .ci/run. Each is in one of two lists. .ci/prerelease makes the first on the commit itself.
 # The night makes the second in pieces of about 20 minutes: a whole stage, or each NAME/PART that the function parts_NAME prints.
 
-commit_checks=(pages findings wasm cross release gotools cifiles)
+commit_checks=(repeats oldetcd pages findings wasm cross release gotools cifiles)
 night_checks=(test command manual promises grid kill ext4 race 32bit arm64 servers packages children scripts fixes bench slurm gitlab kubernetes)
 test_limit=2h # of each package
 seeds=${RAFTSIM_DIGEST_SEEDS:-1000}
@@ -65,6 +65,63 @@ stage_release() {
 	cd "$work/starter"
 	"$program" init cluster
 	"$program" --cluster . campaign mixed --seeds 1-3
+}
+
+# stage_repeats runs the tests that .ci/run leaves out, in whole or in part: see testlevel.Repeats.
+stage_repeats() {
+	local call='testlevel[.](With)?Repeats[(]' folder failed=0
+	install_c_tools
+	install_python
+	has_browser || true
+	for folder in $(folders_with "$call"); do
+		(cd "$folder" && full_tests -run "$(tests_with "$call" .)" .) || failed=1
+	done
+	return "$failed"
+}
+
+# folders_with PATTERN prints the folders whose tests match.
+folders_with() { grep -rlE --include='*_test.go' "$1" -- * | xargs dirname | sort -u; }
+
+# tests_with PATTERN FOLDER prints a pattern for the names of the tests whose functions match.
+tests_with() {
+	awk -F'[ (]' -v call="$1" '
+		/^func / { test = $2 }
+		$0 ~ call && test ~ /^Test/ && !seen[test]++ { names = names bar test; bar = "|" }
+		END { print "^(" names ")$" }' "$2"/*_test.go
+}
+
+# stage_oldetcd checks the module that adapts older releases of etcd's Raft.
+stage_oldetcd() {
+	tool honnef.co/go/tools/cmd/staticcheck
+	with_old_releases go mod tidy -diff -modfile
+	with_old_releases lint_adapter go vet
+	with_old_releases lint_adapter "$work/staticcheck"
+	cd scenarios/etcdraft/old
+	go vet ./...
+	"$work/staticcheck" ./...
+	full_tests ./...
+}
+
+# with_old_releases COMMAND... runs a command for each release of etcd's Raft that scenarios/etcdraft/old can use. The last argument
+# is the go.mod of that release.
+with_old_releases() (
+	cd scenarios/etcdraft/old
+	for file in go.mod v*.mod; do
+		"$@" "$file" || {
+			echo "in scenarios/etcdraft/old, this failed: $* $file"
+			return 1
+		}
+	done
+)
+
+# lint_adapter COMMAND... FILE checks the package that adapts a release, which only builds with the go.mod FILE. It does so in a copy
+# of that module, because staticcheck cannot take -modfile.
+lint_adapter() {
+	local file=${!#} copy=$work/adapter
+	mkdir -p "$copy"
+	sed -E "s|=> (\..*)|=> \"$PWD/\1\"|" "$file" >"$copy/go.mod"
+	cp "${file%.mod}.sum" "$copy/go.sum"
+	(cd "$copy" && "${@:1:$#-1}" raftsim/scenarios/etcdraft/old/library)
 }
 
 # stage_full runs the short forms of all tests. It is in no list, because other stages run each of them.

@@ -42,15 +42,8 @@ smallest_form_of() {
 # A test that matches this has checks that only the night makes. The short forms of all other tests are in .ci/run.
 night_call='(testlevel[.](Night|Cases)|pagetest[.]Check)[(]'
 
-night_folders() { grep -rlE --include='*_test.go' "$night_call" -- * | xargs dirname | sort -u; }
-
-# night_tests FOLDER prints a pattern for those tests of a package.
-night_tests() {
-	awk -F'[ (]' -v call="$night_call" '
-		/^func / { test = $2 }
-		$0 ~ call && test ~ /^Test/ && !seen[test]++ { names = names bar test; bar = "|" }
-		END { print "^(" names ")$" }' "$1"/*_test.go
-}
+night_folders() { folders_with "$night_call"; }
+night_tests() { tests_with "$night_call" "$1"; }
 
 # These two replace the stages of .ci/checks.sh, and run only such tests.
 stage_test() {

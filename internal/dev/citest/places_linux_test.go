@@ -20,23 +20,6 @@ import (
 
 const root = "../../.."
 
-// places has each stage of .ci/prerelease at commit a7cda2a8, and the stages that make its checks now.
-var places = map[string]struct{ commit, night string }{
-	"run": {commit: "run"}, "cross": {commit: "cross"}, "release": {commit: "release"}, "findings": {commit: "findings"},
-	"wasm": {commit: "wasm"}, "gotools": {commit: "gotools"}, "cifiles": {commit: "cifiles"},
-	"32bit":    {commit: "short-32bit", night: "32bit"},
-	"race":     {commit: "short-race", night: "race"},
-	"full":     {commit: "run pages", night: "manual"},
-	"command":  {commit: "run", night: "command"},
-	"manual":   {commit: "run pages", night: "manual"},
-	"servers":  {commit: "replays", night: "servers"},
-	"packages": {commit: "debian", night: "packages"},
-	"arm64":    {commit: "emulated", night: "arm64"},
-	"test":     {night: "test"}, "promises": {night: "promises"}, "grid": {night: "grid"}, "kill": {night: "kill"}, "ext4": {night: "ext4"},
-	"scripts": {night: "scripts"}, "bench": {night: "bench"}, "fixes": {night: "fixes"},
-	"slurm": {night: "slurm"}, "gitlab": {night: "gitlab"}, "kubernetes": {night: "kubernetes"},
-}
-
 // words returns the output of a script that runs in the repository.
 func words(t *testing.T, script string, variables ...string) []string {
 	t.Helper()
@@ -48,21 +31,11 @@ func words(t *testing.T, script string, variables ...string) []string {
 	return strings.Fields(output)
 }
 
-func TestEachStageOfTheOldReleaseCheckHasAPlace(t *testing.T) {
-	const stagesOf = `eval "$(sed -e '/^cd /d' -e '/^remember_passes /,$d' -e '/^case /,$d' .ci/%s)"; for name in "${stages[@]}"; do declare -F "stage_${name%%%%/*}"; done`
-	onCommit, nightly := words(t, fmt.Sprintf(stagesOf, "prerelease")), words(t, fmt.Sprintf(stagesOf, "nightly"))
-	atNight := words(t, ".ci/nightly --list | cut -d/ -f1")
-	for old, place := range places {
-		for name := range strings.FieldsSeq(place.commit) {
-			if !slices.Contains(onCommit, "stage_"+name) {
-				t.Errorf("%s: .ci/prerelease has no stage %s", old, name)
-			}
-		}
-		if place.night != "" && !slices.Contains(atNight, place.night) {
-			t.Errorf("%s: the night has no piece of %s", old, place.night)
-		}
-		if old != "run" && !slices.Contains(nightly, "stage_"+old) {
-			t.Errorf(".ci/nightly has lost the name %s", old)
+func TestEachStageHasAFunction(t *testing.T) {
+	const script = `eval "$(sed -E -e '/^cd /d' -e '/^(remember_passes|case|run_stages) /,$d' .ci/%s)"; for name in "${stages[@]}"; do declare -F "stage_${name%%%%/*}" || exit; done`
+	for _, name := range []string{"run", "prerelease", "nightly"} {
+		if len(words(t, fmt.Sprintf(script, name), "RAFTSIM_CI_LIMITED=1")) == 0 {
+			t.Errorf(".ci/%s has no stages", name)
 		}
 	}
 }
