@@ -57,8 +57,10 @@ type Expect struct {
 	// Tests is checker.Violation.Tests. Files of older programs have none.
 	Tests string
 	// Similar says how many similar runs have shown the finding, for real servers and Go tests. It is zero if they were not counted
-	// on this architecture.
+	// on this architecture. If an older search or runtime has made these runs, their count is in OlderSimilar instead.
 	Similar Share
+	// OlderSimilar is only for people: it cannot show a fix, and no new file gets it.
+	OlderSimilar Share
 	// Architecture is the GOARCH of the run, for real servers and Go tests. Files of older programs have none.
 	Architecture string
 	Logs         LogNotes
@@ -295,6 +297,7 @@ func (cat *Catalogue) ParseSeedFile(name string, data []byte) (*SeedFile, error)
 	if f.Expect, err = p.parseExpect(); err != nil {
 		return nil, err
 	}
+	f.setOlderCountAside()
 	if err := p.parseRecorded(sectionExpect, "#", v, f); err != nil {
 		return nil, err
 	}

@@ -16,6 +16,8 @@ import (
 type Share struct {
 	Failed int `json:"failed"`
 	Runs   int `json:"runs"`
+	// Behaviour is the run.behaviour of the raftsim that has counted them. It is 0 unless the case in their file is older.
+	Behaviour int `json:"-"`
 	// Formed is when the cluster of the case formed without its faults, in the same build. It is 0 if that is unknown.
 	Formed time.Duration `json:"-"`
 	// Tested has the subject and the promises of these runs, and the work that all failing ones did. It may be nil, and must not change.
@@ -34,6 +36,17 @@ const (
 	promisesComment = "# promises:"
 )
 
+// withBehaviour stands between a count and its Share.Behaviour.
+const withBehaviour = " with behaviour "
+
+// count returns the value of the line that similarComment begins.
+func (s Share) count() string {
+	if s.Behaviour <= 0 {
+		return s.String()
+	}
+	return s.String() + withBehaviour + strconv.Itoa(s.Behaviour)
+}
+
 // read takes a line of the section expect, if that is a part of a share.
 func (s *Share) read(line string) (err error) {
 	const mostRuns, latest = 1_000_000, 24 * time.Hour
@@ -41,11 +54,13 @@ func (s *Share) read(line string) (err error) {
 	text := strings.Join(strings.Fields(exact), " ")
 	switch name + ":" {
 	case similarComment(runtime.GOARCH):
-		failed, runs, _ := strings.Cut(text, " of ")
+		numbers, behaviour, _ := strings.Cut(text, withBehaviour)
+		failed, runs, _ := strings.Cut(numbers, " of ")
 		s.Failed, _ = strconv.Atoi(failed) // after an error, the text of s is another one
 		s.Runs, _ = strconv.Atoi(runs)
+		s.Behaviour, _ = strconv.Atoi(behaviour)
 		isPossible := 0 <= s.Failed && max(s.Failed, 1) <= s.Runs && s.Runs <= mostRuns
-		if s.String() != text || !isPossible {
+		if s.count() != text || !isPossible {
 			return fmt.Errorf(`%q: must be like "7 of 20"`, text)
 		}
 	case formedComment:
@@ -74,7 +89,7 @@ func (s Share) comments() []comment {
 		formed.value = s.Formed.String()
 	}
 	if s.Runs > 0 {
-		failed.value = s.String()
+		failed.value = s.count()
 	}
 	return []comment{formed, {name: promisesComment, value: s.tested().DemandsText()}, {name: metComment, value: s.tested().Work.String()}, failed}
 }

@@ -39,7 +39,7 @@ func TestShareInASeedFile(t *testing.T) {
 	if both := string(want.Into([]byte(foreign))); !strings.Contains(both, " 5 of 5\n") || !strings.Contains(both, " 7 of 20\n") {
 		t.Errorf("the file lacks a share:\n%s", both)
 	}
-	for _, bad := range []string{"", "many", "21 of 20", "-1 of 20", "0 of 0", "7 of 20 or so", "1 of 99999999999"} {
+	for _, bad := range []string{"", "many", "21 of 20", "-1 of 20", "0 of 0", "7 of 20 or so", "1 of 99999999999", "7 of 20 with behaviour x", "7 of 20 with behaviour -1"} {
 		if _, err := cat.ParseSeedFile("a.seed", []byte(file+"\n"+own+" "+bad)); err == nil || !strings.HasPrefix(err.Error(), "a.seed:13: ") {
 			t.Errorf("%q: %v", bad, err)
 		}

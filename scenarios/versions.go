@@ -7,6 +7,35 @@ import (
 	"raftsim/internal/run/seedflags"
 )
 
+// IsOlder reports whether a case of real servers or Go tests is from an older search or runtime. It runs with today's, so its
+// run can differ although its programs are the same.
+func (c *Case) IsOlder() bool {
+	r := &c.Options.Run
+	hasVersions := c.Options.hasRealServers() || c.Options.Workload.Application == seedflags.GoTest
+	return hasVersions && (r.Behaviour < seedflags.NewestBehaviour || r.Runtime < seedflags.LastRuntime)
+}
+
+// Renewed returns the case with today's versions, for a file that records a run of today. That run stays the same.
+func (c *Case) Renewed() *Case {
+	if !c.IsOlder() {
+		return c
+	}
+	renewed := *c
+	r := &renewed.Options.Run
+	r.Behaviour, r.Runtime, r.Revision = seedflags.NewestBehaviour, seedflags.LastRuntime, seedflags.LastRevision
+	return &renewed
+}
+
+// setOlderCountAside moves a count of similar runs to OlderSimilar if it describes another search or runtime than today's.
+// Today's similar runs may then pass although the bug is there.
+func (f *SeedFile) setOlderCountAside() {
+	share := &f.Expect.Similar
+	if f.Case.IsOlder() && share.Behaviour != seedflags.NewestBehaviour {
+		f.Expect.OlderSimilar = Share{Failed: share.Failed, Runs: share.Runs}
+		share.Failed, share.Runs, share.Behaviour = 0, 0, 0
+	}
+}
+
 // versionKeys returns what package versions needs to translate a case. Only those of real servers need that.
 func (c *Case) versionKeys() versions.Keys {
 	if !c.Options.hasRealServers() {

@@ -29,8 +29,8 @@ const (
 //
 // Real servers and Go tests get the verdict of "simrun replay", with as many similar runs as [shrink.Recheck] needs to rule out luck.
 // The test fails if one has any violation, or if they cannot tell, for example because the faults of the file no longer take effect.
-// If no number is enough, as for a file without [scenarios.Expect.Similar] of this architecture, it makes 100 runs, and counts as
-// skipped if they pass.
+// If no number is enough, as for a file without [scenarios.Expect.Similar] of this architecture and of today's search,
+// it makes 100 runs, and counts as skipped if they pass.
 //
 // For them, the variable SIM_KNOWN can name a list of known violations. The recorded one counts even so.
 func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {

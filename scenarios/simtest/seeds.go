@@ -355,7 +355,8 @@ func replay(t testing.TB, cat *scenarios.Catalogue, file, test string, named boo
 	case campaign.Undecided:
 		what = cmp.Or(r.Result.Undecided, r.Summary())
 	case campaign.NotReached:
-		if f.Expect.Similar.Failed > 0 && cat.OtherBuild(f) { // the similar runs decide, as in the command replay
+		hasCount := f.Expect.Similar.Failed > 0 || f.Expect.OlderSimilar.Failed > 0
+		if hasCount && cat.OtherBuild(f) { // the similar runs decide, as in the command replay
 			trySimilarRuns(t, cat, known, f, l)
 			return ""
 		}

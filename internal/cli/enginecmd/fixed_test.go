@@ -130,6 +130,8 @@ func withdraw() { ` + body + "; calls.Add(1) }\n" + helpers
 	replay := "replay " + must(filepath.Glob("simrun-out/*-small.seed"))[0]
 	change := func(body, helpers string) { must(0, os.WriteFile("a_test.go", []byte(source(body, helpers)), 0o644)) }
 
+	must(0, os.WriteFile("a_test.go", []byte(strings.ReplaceAll(source(race, ""), "withdraw(", "debit(")), 0o644))
+	simrun(t, cli.ExitViolation, replay, ": moved", "the program no longer has: mine.withdraw.")
 	change("take()", "func take() { "+race+" }")
 	simrun(t, cli.ExitViolation, replay, ": moved", "A similar run has it")
 	change("outer()", "func outer() { take() }\nfunc take() { "+race+" }")

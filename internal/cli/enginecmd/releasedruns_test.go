@@ -2,10 +2,11 @@
 
 package enginecmd
 
-// These cases are from amd64, and some are of runtime 1, which only amd64 has.
+// These cases are from amd64.
 
 import (
 	"encoding/json"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,11 +14,14 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/cli/document"
+	"raftsim/internal/store"
 )
 
 func TestReleasedCasesReplay(t *testing.T) {
 	buildsServers(t)
 	enterReleased(t)
+	must(0, os.CopyFS("untouched", os.DirFS("store")))
 	simrun(t, cli.ExitViolation, "replay lost.seed --search 0", "lost.seed: reproduced", "a write was lost after a power loss")
 	simrun(t, cli.ExitViolation, "--cluster . --faults power campaign calm --seeds 1 --store store --night 2026-12-28 --format json", `"outcome": "reproduced"`)
 	simrun(t, cli.ExitViolation, "report store", "Night 2026-12-28", "1 seen before", "tested: the servers of cluster.toml with --faults power")
@@ -29,6 +33,11 @@ func TestReleasedCasesReplay(t *testing.T) {
 	if out := simrun(t, cli.ExitViolation, calm); strings.Contains(out, "has ended before") {
 		t.Error(out)
 	}
+
+	// A store of runtime 1 cannot see that the source has changed with the runtime.
+	addTheSync()
+	simrun(t, cli.ExitPass, "--cluster . --faults power campaign mixed --seeds 7-26 --store untouched --night 2", "cannot tell 1")
+	simrun(t, cli.ExitPass, "report untouched LIN", "other builds: 0 of the 13", "newer runtime in night 2", "cannot tell (before: not measured; now: 0 of 100 similar runs)")
 }
 
 // Commit 42a42530 gave one name to three exits, and none to an assertion in Russian.
@@ -77,28 +86,138 @@ func TestReleasedIdentitiesLeadToTheNewOnes(t *testing.T) {
 	simrun(t, cli.ExitViolation, "report other", "Other violations of the failing runs", "no журнал, in 1 run")
 }
 
-// Commit a7cda2a8 has written these files, with run.behaviour 4. Their server is that of enterReleased.
-func TestReleasedFilesOfEachSystemKeepTheirResults(t *testing.T) {
-	buildsServers(t)
-	enterFilesOf(t, "a7cda2a8")
-	const lost, count = "LIN/not-linearizable: a write was lost after a power loss", `TestCount: t.Error("the count is wrong")`
-	simrun(t, cli.ExitViolation, "replay core.seed", "core.seed: reproduced", "DUR/vote-not-on-disk", "this is the same run")
-	simrun(t, cli.ExitViolation, "replay lost.seed --search 0", "lost.seed: reproduced", lost)
-	simrun(t, cli.ExitViolation, "replay test.seed --search 0", "test.seed: reproduced", count) // its digest holds only for the build that wrote it
-	simrun(t, cli.ExitPass, "explain test.record", "the count is wrong", "a new goroutine waits 9.39ms")
-	simrun(t, cli.ExitPass, "test . --runs 100 --workers 1 --shrink 0 --known known.toml", "known, not counted: TEST/failed: "+count)
+// sameCluster has the releases whose files are for one cluster.toml, so that their replays share a build.
+var sameCluster = []string{"a7cda2a8", "6242ed6b", "6f751d4e", "2ea5a254"}
 
-	const night = "--cluster . --faults power campaign calm --seeds 1 --shrink 0 --format json --store store --night "
-	simrun(t, cli.ExitViolation, "report store", "Night 2027-01-03", "1 new finding", lost)
-	simrun(t, cli.ExitViolation, night+"2027-01-04", `"outcome": "reproduced"`)
-	simrun(t, cli.ExitViolation, "report store", "Night 2027-01-04", "1 seen before")
-	simrun(t, cli.ExitPass, night+"2027-01-05 --known known.toml", `"outcome": "reproduced"`)
+// enterSameCluster enters the files of the last release. Those of each release in sameCluster are in a folder with its name.
+func enterSameCluster(t *testing.T) {
+	buildsServers(t)
+	samples := must(filepath.Abs("testdata"))
+	enterFilesOf(t, sameCluster[len(sameCluster)-1])
+	for _, release := range sameCluster {
+		must(0, os.CopyFS(release, os.DirFS(filepath.Join(samples, release))))
+		for _, name := range matching(release+"/cluster.toml", release+"/go.mod", release+"/a_test.go") {
+			must(0, os.Remove(name))
+		}
+	}
+}
+
+func addTheSync() {
+	edit("sim/server/main.go", "check(f.Close())", "check(f.Sync()); check(f.Close())")
+}
+
+// outcomesOf replays files with one command, and returns the outcome of each.
+func outcomesOf(files []string, flags ...string) map[string]string {
+	var out strings.Builder
+	runSimrun(slices.Concat([]string{"replay", "--format=json", "--experiments=off"}, flags, files), &out, io.Discard)
+	var report document.Report
+	must(0, json.Unmarshal([]byte(out.String()), &report))
+	outcomes := map[string]string{}
+	for _, r := range report.Files {
+		outcomes[r.SeedFile] = r.Problem
+		if r.Replay != nil {
+			outcomes[r.SeedFile] = r.Replay.Outcome
+		}
+	}
+	return outcomes
+}
+
+func TestReleasedCasesOfServersKeepTheirFindingsButNotTheirCounts(t *testing.T) {
+	enterSameCluster(t)
+	files := matching("*/lost.seed", "*/random.seed", "*/small.seed", "*/store/nights/*/*.seed")
+	isOfToday := func(name string) bool { return strings.Contains(textOf(name), "\nbehaviour = 10\n") }
+	outcomes := outcomesOf(files)
+	for _, name := range files {
+		mayMove := !isOfToday(name) && !strings.Contains(textOf(name), `base = "calm"`)
+		if got := outcomes[name]; got != "reproduced" && (got != "moved" || !mayMove) {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+
+	// Each of these commands gives an older case a count of today's similar runs.
+	const older = "6f751d4e/small.seed"
+	must(0, os.WriteFile("measured.seed", []byte(textOf(older)), 0o644))
+	simrun(t, cli.ExitViolation, "replay "+older+" --explicit explicit.seed", "Before you fix the bug, replay it with --measure")
+	simrun(t, cli.ExitViolation, "replay measured.seed --measure", "The file now records that")
+	simrun(t, cli.ExitPass, "shrink --runs 30 -o shrunk.seed "+older)
+	if !isOfToday("explicit.seed") || !isOfToday("shrunk.seed") || !strings.Contains(textOf("explicit.seed"), "fail: 3 of 3\n") {
+		t.Errorf("want today's version, and a new count:\n%s\n%s", textOf("explicit.seed"), textOf("shrunk.seed"))
+	}
+
+	editHarmlessly("sim/server/main.go", "main")
+	outcomes = outcomesOf(files, "--search=10")
+	for _, name := range files {
+		if got := outcomes[name]; !slices.Contains([]string{"reproduced", "moved", "cannot tell"}, got) {
+			t.Errorf("%s after a harmless edit: %s", name, got)
+		}
+	}
+
+	// Ten runs are enough for each of these counts, and for that of the older file.
+	addTheSync()
+	counted := []string{"2ea5a254/small.seed", "measured.seed", "explicit.seed", "shrunk.seed"}
+	outcomes = outcomesOf(counted, "--search=10")
+	for _, name := range counted {
+		if got := outcomes[name]; got != "passes now" {
+			t.Errorf("%s after the fix: %s", name, got)
+		}
+	}
+	simrun(t, cli.ExitInconclusive, "replay --search 10 "+older, "cannot tell (before: not measured; now: 0 of 10", "5 of 5 similar runs fail. An older search", "--measure")
+}
+
+func TestReleasedStoresAndKnownListsGoOn(t *testing.T) {
+	enterSameCluster(t)
+	const night = "--cluster . --faults power campaign calm --seeds 1 --shrink 0 --format json --store "
+	for _, release := range sameCluster {
+		simrun(t, cli.ExitPass, night+release+"/store --night 2027-02-01 --known "+release+"/known.toml", `"outcome": "reproduced"`)
+		simrun(t, cli.ExitPass, "report "+release+"/store -v", "Night 2027-02-01", "seen before")
+	}
+
+	addTheSync()
+	simrun(t, cli.ExitPass, night+"2ea5a254/store --night 2027-02-02", `"outcome": "passes"`)
+	neverPasses := func(line string) {
+		t.Helper()
+		if out := simrun(t, cli.ExitPass, line, `"outcome": "cannot tell"`); strings.Contains(out, `"outcome": "passes"`) {
+			t.Error(out)
+		}
+	}
+	neverPasses(night + "6f751d4e/store --night 2027-02-02")
+
+	// With --build, an earlier raftsim can have stored an older case for the build of today.
+	simrun(t, cli.ExitPass, night+"named --build mine --night 1")
+	named := must(store.Open("named"))
+	defer named.Close()
+	build := must(store.HistoryOf([]*store.Store{named}, store.Expect{})).Last().Plans[0].Build
+	older := store.Case{Identity: "LIN/not-linearizable: a write was lost after a power loss", Night: "1", Scenario: "mixed", Build: build}
+	must(0, named.AddCase(&older, []byte(textOf("6f751d4e/small.seed")), nil))
+	neverPasses(night + "named --build mine --night 2")
+}
+
+// The tests of 6f751d4e and 2ea5a254 skip without GREETING. Their files have the value of that variable.
+func TestReleasedCasesOfGoTestsKeepTheirFindings(t *testing.T) {
+	enterSameCluster(t)
+	files := []string{"6f751d4e/test.seed", "2ea5a254/test.seed"}
+	replayAll := func() {
+		t.Helper()
+		outcomes := outcomesOf(files, "--search=0")
+		for _, name := range files {
+			if outcomes[name] != "reproduced" {
+				t.Errorf("%s: %s", name, outcomes[name])
+			}
+		}
+	}
+	replayAll()
+	editHarmlessly("a_test.go", "TestCount")
+	replayAll()
 }
 
 // An older release gave the failures of one test fewer names. Such a guess neither reproduces a bug, nor lets a known entry show a fix.
 func TestAnotherFailureOfAnOldTestIsNeitherItsBugNorAFix(t *testing.T) {
 	buildsServers(t)
 	enterFilesOf(t, "a7cda2a8")
+	const count = `TestCount: t.Error("the count is wrong")`
+	simrun(t, cli.ExitViolation, "replay test.seed --search 0", "test.seed: reproduced", count)
+	simrun(t, cli.ExitPass, "test . --runs 100 --workers 1 --shrink 0 --known known.toml", "known, not counted: TEST/failed: "+count)
+
 	test := must(filepath.Glob("*_test.go"))[0]
 	edit(test, `t.Error("the count is wrong")`, `t.Error("the log is empty")`)
 	must(0, os.WriteFile("known.toml", []byte("[[known]]\nreason = 'x'\nrule = 'TEST/failed'"), 0o644))
@@ -107,42 +226,13 @@ func TestAnotherFailureOfAnOldTestIsNeitherItsBugNorAFix(t *testing.T) {
 	}
 }
 
-// These releases have written the same kinds of files, with run.behaviour 9 and 10. Their server is that of enterReleased.
-// They have no sample of a bundle, because a bundle contains the simrun that reads it.
-func TestFilesOfTheLastReleasesKeepTheirFindings(t *testing.T) {
-	buildsServers(t)
-	for release, night := range map[string]string{"6f751d4e": "2027-01-05", "2ea5a254": "2027-01-09"} {
-		t.Run(release, func(t *testing.T) { replayFilesOf(t, release, night) })
-	}
-}
-
-func replayFilesOf(t *testing.T, release, storedNight string) {
-	enterFilesOf(t, release)
-	const unsynced = "DUR/missing-sync: the write in main.put, called by main.serve"
-	simrun(t, cli.ExitViolation, "replay core.seed", "core.seed: reproduced", "this is the same run")
-	simrun(t, cli.ExitViolation, "replay random.seed --search 0", "random.seed: reproduced", "LIN/not-linearizable")
-	simrun(t, cli.ExitViolation, "replay small.seed --search 0", "small.seed: reproduced", "a write was lost after a power loss")
-	simrun(t, cli.ExitPass, "--cluster . --faults power campaign mixed --seeds 7 --shrink 0 --known known.toml", "known, not counted: "+unsynced)
-
-	// The test skips without GREETING. The file has the value of that variable.
-	simrun(t, cli.ExitViolation, "replay test.seed --search 0", "test.seed: reproduced", "the count is wrong")
-	simrun(t, cli.ExitPass, "explain test.record", "the count is wrong")
-
-	const night = "--cluster . --faults power campaign calm --seeds 1 --shrink 0 --format json --store store --night "
-	simrun(t, cli.ExitViolation, "report store", "Night "+storedNight, "1 new finding", unsynced)
-	simrun(t, cli.ExitViolation, night+"2027-01-10", `"outcome": "reproduced"`)
-	simrun(t, cli.ExitViolation, "report store", "Night 2027-01-10", "1 seen before")
-}
-
 // Each case is from a campaign that its release passed with that known list.
 func TestReleasedKnownListsStayGreen(t *testing.T) {
 	buildsServers(t)
 	t.Chdir("testdata/greenlists")
 	for _, release := range []string{"7ad81bb7", "57fe1b96", "a7cda2a8"} {
 		for _, bug := range []string{"no-sync", "ignores-errors", "unsynced-header"} {
-			replay := "replay " + release + "/" + bug + ".seed"
-			simrun(t, cli.ExitViolation, replay)
-			simrun(t, cli.ExitPass, replay+" --known "+bug+".toml")
+			simrun(t, cli.ExitPass, "replay "+release+"/"+bug+".seed --known "+bug+".toml", "known, not counted: ")
 		}
 	}
 }

@@ -100,7 +100,7 @@ func TestBisectServer(t *testing.T) {
 	}
 	before := state()
 	simrun(t, cli.ExitPass, "bisect lost.seed --good HEAD~3", "tested: the servers of cluster.toml", culprit+" is the first commit", "delay: shows the violation")
-	must(0, os.WriteFile("old.seed", shareLine.ReplaceAll([]byte(textOf("lost.seed")), nil), 0o644))
+	must(0, os.WriteFile("old.seed", []byte(strings.Replace(textOf("lost.seed"), "behaviour = 10", "behaviour = 9", 1)), 0o644))
 	simrun(t, cli.ExitUsage, "bisect old.seed --good HEAD~3 --bad HEAD~2 --search 2", "can be luck (before: 2 of 2 similar runs; now: 0 of 2)")
 	simrun(t, cli.ExitPass, "bisect old.seed --good HEAD~3 --bad HEAD~2 --search 10", culprit+" is the first commit")
 	must(0, os.Remove("old.seed"))
@@ -176,7 +176,7 @@ func TestExportedTest(t *testing.T) {
 	}
 	edit(serverFile, syncsNot, syncs)
 	out := tool(t, false, test...)
-	// Only a file with a share of this architecture, and whose faults strike, can tell.
+	// Only a file with a share of this architecture and search, and whose faults strike, can tell.
 	for _, want := range []string{"passes now (before: 5 of ", "--- PASS: TestMixed", "--- PASS: TestCorpus/kept", "--- SKIP: TestOld", "--- SKIP: TestARM", "--- FAIL: TestIdle"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("want %q:\n%s", want, out)

@@ -95,6 +95,8 @@ another build needs so many passes that the chance of luck is below 1 %:
 The times of these runs count from the moment when the cluster has formed. Any
 violation in them counts, unless --known lists it: an edit can rename a bug.
 For a file without the first figure, give --measure while the bug is there.
+The same holds for a file with a run.behaviour below 10, whose figure describes
+an older search.
 
 If two runs of a file differ, the code under test is not deterministic. Then the
 report says where they differ, and the exit code is 4.
@@ -409,7 +411,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	if err != nil {
 		return nil, err
 	}
-	doubts := slices.Concat(a.doubts(file, r), knownInReplay(r), goneCode(r), olderName(file, r), a.otherOrigin(file, r))
+	doubts := slices.Concat(a.olderCount(file, r), a.doubts(file, r), knownInReplay(r), goneCode(r), olderName(file, r), a.otherOrigin(file, r))
 	var commands []campaign.Command
 	switch { // suggest the explicit file for the next command
 	case written != "":

@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/cli/layout"
 	"raftsim/internal/cli/usage"
 	"raftsim/internal/run/recordfile"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
@@ -99,6 +100,9 @@ func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Rep
 	case share.Failed == 0 && r.Outcome != campaign.Reproduced:
 		a.Note(fmt.Sprintf("%s: %v similar runs fail, so the file is unchanged. --measure needs a build that has the bug.", path, share))
 		return nil
+	}
+	if file.Case.IsOlder() { // otherwise the next replay takes the count for an old one
+		share.Behaviour = seedflags.NewestBehaviour
 	}
 	text, err := recordfile.ReadSeedFile(path)
 	if text = share.Into(text); lacksTests {
@@ -186,6 +190,18 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 		all = append(all, "Similar runs have other random numbers. If the failure needs a rare input, put that input into an ordinary test, in place of this file.")
 	}
 	return all
+}
+
+// olderCount returns sentences if an older file needs a count of today's similar runs before it can show a fix.
+func (a *app) olderCount(file *scenarios.SeedFile, r *campaign.Replayed) []string {
+	lacksCount := file.Case.IsOlder() && file.Expect.Verdict == scenarios.Violation && file.Expect.Similar.Runs == 0
+	switch older := file.Expect.OlderSimilar; {
+	case lacksCount && r.Outcome == campaign.Reproduced && !a.several:
+		return []string{"This older file cannot show a fix yet. Before you fix the bug, replay it with --measure."}
+	case lacksCount && r.Outcome == campaign.CannotTell && older.Runs > 0:
+		return []string{fmt.Sprintf("The file says that %v similar runs fail. An older search has made those runs, so they cannot show a fix.", older)}
+	}
+	return nil
 }
 
 // idleText says what follows from faults that have taken effect in no similar run.

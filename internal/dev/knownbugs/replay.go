@@ -103,10 +103,14 @@ func (s *subject) findMoved(ctx context.Context, f *scenarios.SeedFile, b *bug, 
 
 var similarLine = regexp.MustCompile(`(?m)^# similar runs that fail:.*\n`)
 
-// renew replaces the description and the result in the seed file of the run. It keeps the note of a shrink, the share of
-// similar runs, and the case, unless that has moved.
+// renew replaces the description and the result in the seed file of the run. It keeps the note of a shrink, and a share of
+// today's similar runs. It also keeps the case, unless that has moved or is of an older version.
 func (r *trial) renew(name, identity string, hasMoved bool) error {
 	text, err := os.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	stored, err := r.catalogue.ParseSeedFile(name, text)
 	if err != nil {
 		return err
 	}
@@ -119,9 +123,11 @@ func (r *trial) renew(name, identity string, hasMoved bool) error {
 	if at(text, head) < 0 {
 		return fmt.Errorf("%s: no line begins with %q: write the file with simrun", name, head)
 	}
-	fresh = append(fresh, similarLine.Find(text)...)
+	if stored.Expect.Similar.Runs > 0 {
+		fresh = append(fresh, similarLine.Find(text)...)
+	}
 	lines := text[at(text, body):at(text, result)]
-	if hasMoved {
+	if hasMoved || stored.Case.IsOlder() {
 		lines = fresh[at(fresh, body):at(fresh, result)]
 	}
 	text = slices.Concat(text[:at(text, head)], fresh[at(fresh, head):at(fresh, body)], lines, fresh[at(fresh, result):])

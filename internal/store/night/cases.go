@@ -64,12 +64,16 @@ func (s *Shard) liveCase(identity string) *liveCase {
 	for _, c := range cases {
 		if c.Build == s.plan.Build && !mustCount {
 			file, err := s.read(&c)
-			if err == nil {
+			if err != nil {
+				s.omit(PartOldCase, identity, err)
+				continue
+			}
+			if s.keepsRun(&c, file) {
 				live = &liveCase{Case: c, made: file.Case, similar: file.Expect.Similar}
 				break
 			}
-			s.omit(PartOldCase, identity, err)
-		} else if tries++; tries <= triedMost || c.Build == s.plan.Build {
+		}
+		if tries++; tries <= triedMost || c.Build == s.plan.Build {
 			if r := s.try(c); (r.Outcome == store.Reproduced || r.Outcome == store.Moved) && (r.Known == "" || !mustCount) {
 				if live = (&liveCase{Case: c, made: r.made, similar: r.before}); r.Outcome == store.Moved {
 					live.ID, live.similar, live.moved = "", scenarios.Share{}, true

@@ -189,7 +189,7 @@ func (s *Shard) replay(r *Replayed) error {
 	_, same := violationOf(r.result, r.Identity)
 	if r.Outcome = store.Reproduced; !same || !asStored {
 		r.Outcome = store.Moved
-		same = same || r.Stored.Build != s.plan.Build && s.findMoved(r, file, replayed)
+		same = same || !s.keepsRun(&r.Stored, file) && s.findMoved(r, file, replayed)
 	}
 	s.noteFormers(r.result)
 	if v, ok := violationOf(r.result, r.Identity); ok {
@@ -222,6 +222,12 @@ func (s *Shard) replay(r *Replayed) error {
 		r.Outcome = store.OtherPath
 	}
 	return nil
+}
+
+// keepsRun reports whether a case is sure to have the run with which it was stored. A build that Options.Build names
+// stays the same with a newer raftsim.
+func (s *Shard) keepsRun(c *store.Case, file *scenarios.SeedFile) bool {
+	return c.Build == s.plan.Build && !file.Case.IsOlder()
 }
 
 // rename gives r today's name of its finding, if its file is from an older release and a run shows that finding.

@@ -56,7 +56,7 @@ type Written struct {
 
 // Text is the function [Text] with the share of similar runs.
 func (w Written) Text(cat *scenarios.Catalogue, file string, h Hints) ([]byte, error) {
-	c, res := w.Case, w.Result
+	c, res := w.Case.Renewed(), w.Result
 	v, err := cat.Vocabulary(c.Scenario)
 	if err != nil {
 		return nil, err

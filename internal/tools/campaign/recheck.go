@@ -10,7 +10,6 @@ import (
 	"raftsim/internal/check/names"
 	"raftsim/internal/past/oldnames"
 	"raftsim/internal/run/origin"
-	"raftsim/internal/run/seedflags"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -123,7 +122,7 @@ func isUnchanged(cat *scenarios.Catalogue, f *scenarios.SeedFile, hasSameKeys bo
 		return true
 	}
 	then, now := origin.OfSeedFile(f), origin.OfScenarios(cat, f.Case.Scenario)
-	hasOtherTools := then.Go != now.Go || then.Raftsim != now.Raftsim || f.Case.Options.Run.Behaviour < seedflags.NewestBehaviour
+	hasOtherTools := then.Go != now.Go || then.Raftsim != now.Raftsim || f.Case.IsOlder()
 	return hasSameKeys && hasOtherTools && then.HasSourceOf(now)
 }
 
