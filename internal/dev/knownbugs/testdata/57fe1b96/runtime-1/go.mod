@@ -1,3 +1,0 @@
-module classic
-
-go 1.24
