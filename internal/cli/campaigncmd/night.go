@@ -217,10 +217,9 @@ func (n *storedCampaign) end(ctx context.Context, s *campaign.Summary, failed er
 	return failed
 }
 
-const unbuiltWords = "a stored case of an open finding has no build: run the night from source"
+const unbuiltWords = "a stored case of an open finding has no build"
 
-// lacksBuild reports whether a case that may still fail has not run. Further cases and those of fixed findings do not
-// count, because no night carries them over to a newer runtime.
+// lacksBuild reports whether a case that may still fail has not run. Further cases and those of fixed findings do not count.
 func (n *storedCampaign) lacksBuild() bool {
 	return slices.ContainsFunc(n.replayed, func(r night.Replayed) bool {
 		return r.Unbuilt && !r.Stored.IsFurther() && n.state(r.Identity) != string(store.BackAgain)

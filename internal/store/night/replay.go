@@ -23,7 +23,7 @@ type Replayed struct {
 	store.Replay
 	// Stored is the case that shows the finding with this build. If none does, it is the replayed case.
 	Stored store.Case
-	// Unbuilt says that the case is intact, but that its programs are missing, as those of runtime 1 are in a bundle.
+	// Unbuilt says that the case is intact, but that the programs that it needs do not build.
 	Unbuilt bool
 
 	made     *scenarios.Case
