@@ -38,6 +38,20 @@ func serverInC(t *testing.T, replace ...string) *System {
 	return s
 }
 
+// serverInCWith returns the server of serverInC with other arguments. Keys that do not change its program may follow them.
+func serverInCWith(t *testing.T, arguments string) *System {
+	t.Helper()
+	const name = "binary"
+	if firstSystems[name] == nil {
+		firstSystems[name] = serverInC(t)
+	}
+	text, err := os.ReadFile("testdata/binary/" + clusterfile.FileName)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return compiledOnce(t, name, mustParse(t, strings.Replace(string(text), `["sync"]`, arguments, 1)))
+}
+
 func TestBinaryLosesWritesOnlyWithoutSyncs(t *testing.T) {
 	faults := []string{"blackout #0 = at 700ms for 100ms side n1", "blackout #1 = at 1300ms for 100ms side n1"}
 	here, there := serverInC(t), serverInC(t)
@@ -49,7 +63,7 @@ func TestBinaryLosesWritesOnlyWithoutSyncs(t *testing.T) {
 	if play(t, here, faults...).Digest != first.Digest {
 		t.Error("the kept files of the step give another run")
 	}
-	play(t, serverInC(t, `"sync"`, `"lazy"`), faults...).ends(t, "LIN/not-linearizable", "")
+	play(t, serverInCWith(t, `["lazy"]`), faults...).ends(t, "LIN/not-linearizable", "")
 }
 
 func TestSecondCommandTakesThePreparedDisk(t *testing.T) {
@@ -128,6 +142,6 @@ func TestTraceHasTheLogOfAFailedStart(t *testing.T) {
 
 func TestBinaryFaultsPastTheEndOfItsFiles(t *testing.T) {
 	for _, how := range []string{`"long"`, `"denywrite"`, `"grow"`} {
-		play(t, serverInC(t, `"sync"`, how)).ends(t, "CRASH/program-ended", "SIGBUS")
+		play(t, serverInCWith(t, "["+how+"]")).ends(t, "CRASH/program-ended", "SIGBUS")
 	}
 }

@@ -12,12 +12,9 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
-	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/bulk"
-	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
-	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
 )
@@ -32,8 +29,7 @@ const (
 // compactor returns a cluster of testdata/compactor. rest ends its table of clients.
 func compactor(t testing.TB, rest string, arguments ...string) *System {
 	t.Helper()
-	testlevel.Costly(t, "builds programs")
-	f, err := clusterfile.Parse("cluster.toml", []byte(`version = 1
+	f := mustParse(t, `version = 1
 [faults]
 timeout = "200ms"
 survives = ["kill", "pause", "aimed", "goroutine"]
@@ -44,15 +40,8 @@ ready = { port = 8000 }
 [[client]]
 http = 8000
 missing = [404]
-`+rest), programs.Faults())
-	s := systemFor(f, arguments...)
-	if err == nil {
-		err = s.Compile(t.Context())
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
+`+rest)
+	return compiledOnce(t, "compactor", f, arguments...)
 }
 
 func TestBulkWritesAreReadBack(t *testing.T) {

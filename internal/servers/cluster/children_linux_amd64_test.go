@@ -51,11 +51,7 @@ func serverWithChildren(t *testing.T) func(mode, keys, faults string) *System {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := systemFor(f)
-		if err := s.Compile(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		return s
+		return compiledOnce(t, "children", f)
 	}
 }
 
@@ -153,7 +149,11 @@ files = { "/var/lib/db/etc/conf" = "", "/etc/db.conf" = "" }`
 func TestSeedsHitChildrenAndRepeat(t *testing.T) {
 	cat := catalogueOf(t, serverWithChildren(t)("careful", "", `survives = ["kill", "pause", "power"]`))
 	runner, kills, pauses := scenarios.NewRunner(cat), 0, 0
-	for seed := uint64(7); seed < 40 && (kills < 2 || pauses < 2); seed++ {
+	wanted := 1
+	if testlevel.WithRepeats() {
+		wanted = 2
+	}
+	for seed := uint64(7); seed < 40 && (kills < wanted || pauses < wanted); seed++ {
 		c, err := cat.Case("mixed", seed)
 		if err != nil {
 			t.Fatal(err)
@@ -167,7 +167,7 @@ func TestSeedsHitChildrenAndRepeat(t *testing.T) {
 			t.Errorf("seed %d: the explicit case has another run", seed)
 		}
 	}
-	if kills < 2 || pauses < 2 {
+	if kills < wanted || pauses < wanted {
 		t.Errorf("the seeds kill %d children, and pause %d", kills, pauses)
 	}
 }

@@ -44,12 +44,12 @@ survives = ["aimed", "goroutine", %q]
 	return s
 }
 
-// runSweep runs the first seeds of the profile sweep. It returns the recorded cases of those that fail.
-func runSweep(t *testing.T, s *System, runs uint64) (failed []*scenarios.Case, sum evidence.Counts) {
+// runSweep runs the first seeds of the profile sweep, until enough of them fail. It returns the recorded cases of those.
+func runSweep(t *testing.T, s *System, runs uint64, enough int) (failed []*scenarios.Case, sum evidence.Counts) {
 	t.Helper()
 	cat := catalogueOf(t, s)
 	runner := scenarios.NewRunner(cat)
-	for seed := uint64(1); sum.Runs < runs; seed++ {
+	for seed := uint64(1); sum.Runs < runs && len(failed) < enough; seed++ {
 		if !nemesis.WayOf(s.File, seed).Sweep {
 			continue
 		}
@@ -75,14 +75,15 @@ func runSweep(t *testing.T, s *System, runs uint64) (failed []*scenarios.Case, s
 		}
 		failed = append(failed, recorded)
 	}
-	t.Logf("%d of %d runs fail", len(failed), runs)
+	t.Logf("%d of %d runs fail", len(failed), sum.Runs)
 	return failed, sum
 }
 
 func TestSweepFindsTheRareKindOfFile(t *testing.T) {
 	s := twoFiles(t, "1", "kill")
-	failed, _ := runSweep(t, s, 30)
-	if len(failed) < 3 {
+	const enough = 3
+	failed, _ := runSweep(t, s, 30, enough)
+	if len(failed) < enough {
 		t.Fatalf("%d runs fail", len(failed))
 	}
 	cat := catalogueOf(t, s)
@@ -103,14 +104,14 @@ func TestSweepFindsTheRareKindOfFile(t *testing.T) {
 }
 
 func TestSweepFindsALossThatReplicasHide(t *testing.T) {
-	if failed, _ := runSweep(t, twoFiles(t, "3", "kill", "-repairs"), 40); len(failed) == 0 {
+	if failed, _ := runSweep(t, twoFiles(t, "3", "kill", "-repairs"), 40, 1); len(failed) == 0 {
 		t.Error("no run fails")
 	}
 }
 
 func TestSweepCoversCrashPointsOfACorrectServer(t *testing.T) {
 	for _, crash := range []string{"kill", "power"} {
-		failed, sum := runSweep(t, twoFiles(t, "3", crash, "-correct"), 6)
+		failed, sum := runSweep(t, twoFiles(t, "3", crash, "-correct"), 6, 1)
 		points := fmt.Sprint(sum.DiskCalls)
 		hasKinds := strings.Contains(points, "with the file cache-*") && strings.Contains(points, "with the file members")
 		if len(failed) > 0 || sum.DiskCalls.Sum() == 0 || !hasKinds {

@@ -9,11 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/past/oldnames"
 	"raftsim/internal/run/seedflags"
-	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )
@@ -26,8 +23,7 @@ const (
 // styled makes a run of testdata/styles. keys are further lines of its table [[server]]. Until the final reads, its client only writes.
 func styled(t *testing.T, arguments, keys string, lines ...string) trial {
 	t.Helper()
-	testlevel.Costly(t, "builds programs")
-	f, err := clusterfile.Parse("cluster.toml", []byte(`version = 1
+	f := mustParse(t, `version = 1
 faults = { timeout = "200ms" }
 workload = { positions = "store" }
 [[client]]
@@ -37,14 +33,8 @@ put = { request = "POST /?k=${key}&v=${value}", position = "Revision" }
 [[server]]
 dir = "testdata/styles"
 package = "."
-`+keys), programs.Faults())
-	s := systemFor(f, strings.Fields(arguments)...)
-	if err == nil {
-		err = s.Compile(t.Context())
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+`+keys)
+	s := compiledOnce(t, "styles", f, strings.Fields(arguments)...)
 	for i := range 5 {
 		lines = append(lines, fmt.Sprintf("op c1 t%d = put k0 at n1 after 200ms", i))
 	}

@@ -10,7 +10,7 @@ import (
 func TestFailedStartIsNamedByItsError(t *testing.T) {
 	const name, lastWords = "CRASH/program-ended: exit code 1: Error a gap", "CRASH/program-ended: exit code 1: Information frees its pools"
 	for _, how := range []string{"fails", "fails-in-file"} {
-		v, _ := play(t, serverInC(t, `["sync"]`, `["`+how+`", "<Error> a gap\n<Information> frees its pools\n"]`)).Primary()
+		v, _ := play(t, serverInCWith(t, `["`+how+`", "<Error> a gap\n<Information> frees its pools\n"]`)).Primary()
 		if v.Identity() != name || v.Limitations != "n1 logged: <Error> a gap\nn1 logged: <Information> frees its pools\n" {
 			t.Errorf("%s: %q with the notes %q", how, v.Identity(), v.Limitations)
 		}

@@ -79,7 +79,7 @@ func sample(t *testing.T) string {
 	return string(data)
 }
 
-func mustParse(t *testing.T, text string) *clusterfile.File {
+func mustParse(t testing.TB, text string) *clusterfile.File {
 	t.Helper()
 	f, err := clusterfile.Parse("cluster.toml", []byte(text), programs.Faults())
 	if err != nil {

@@ -12,12 +12,9 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/past/oldnames"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/seedflags"
-	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/explain"
 	"raftsim/internal/tools/shrink"
@@ -56,22 +53,15 @@ operations = { put = 1, get = 1 }`
 // caseWithBugs returns a case of testdata/causes with only the listed operations.
 func caseWithBugs(t *testing.T, client, bugs string, lines ...string) (*scenarios.Catalogue, *scenarios.Case) {
 	t.Helper()
-	testlevel.Costly(t, "builds programs")
-	f, err := clusterfile.Parse("cluster.toml", []byte(`version = 1
+	f := mustParse(t, `version = 1
 faults = { timeout = "200ms", recovery = "3s" }
 [[server]]
 dir = "testdata/causes"
 package = "."
 ready = { port = 8000 }
 [[client]]
-`+client), programs.Faults())
-	s := systemFor(f, strings.Fields(bugs)...)
-	if err == nil {
-		err = s.Compile(t.Context())
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+`+client)
+	s := compiledOnce(t, "causes with "+client, f, strings.Fields(bugs)...)
 	cat := catalogueOf(t, s)
 	text := strings.NewReplacer("runtime = 2", fmt.Sprint("behaviour = ", seedflags.NewestBehaviour), "[cluster]", "operations = 'listed'\n[cluster]").Replace(seedFile(s, time.Second, lines...))
 	file, err := cat.ParseSeedFile("test.seed", []byte(text))

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
@@ -50,7 +51,11 @@ func TestExceptSparesOneKindOfServer(t *testing.T) {
 func TestSeedsSpareAKindAndRepeat(t *testing.T) {
 	cat := catalogueOf(t, withCache(t, "'power', 'kill', 'sigterm', 'pause', 'suspend', 'goroutine', 'rot', 'full-disk', 'failed-sync', 'read-error'"))
 	runner, isOtherHit := scenarios.NewRunner(cat), false
-	for seed := uint64(7); seed < 27; seed++ {
+	lastSeed := uint64(14)
+	if testlevel.WithRepeats() {
+		lastSeed = 26
+	}
+	for seed := uint64(7); seed <= lastSeed; seed++ {
 		c, err := cat.Case("mixed", seed)
 		if err != nil {
 			t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -15,6 +16,7 @@ import (
 
 // The sweep takes the power at calls of the disk. Without its line, the same seeds do that less often.
 func TestSweepStrikesCallsOfTheDisk(t *testing.T) {
+	testlevel.Repeats(t, "TestSweepCoversCrashPointsOfACorrectServer")
 	s := systemOf(t, "", "#faults", "survives = ['aimed', 'goroutine', 'power']")
 	cat := catalogueOf(t, s)
 	runner := scenarios.NewRunner(cat)

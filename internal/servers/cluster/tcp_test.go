@@ -9,12 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/seedflags"
-	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
-	"raftsim/internal/servers/programs"
 	"raftsim/internal/tools/explain"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
@@ -23,8 +20,7 @@ import (
 
 func streamServers(t *testing.T, bug string) *System {
 	t.Helper()
-	testlevel.Costly(t, "builds programs")
-	f, err := clusterfile.Parse("cluster.toml", []byte(`version = 1
+	f := mustParse(t, `version = 1
 faults = { timeout = "200ms", recovery = "3s", survives = ["reset"] }
 snapshots = { bulk_writes = 0 }
 [[server]]
@@ -44,15 +40,8 @@ http = 8000
 ask = "front"
 get = "GET /?k=${key}"
 put = "PUT /?k=${key}&v=${value}"
-missing = [404]`), programs.Faults())
-	s := systemFor(f, []string{bug}...)
-	if err == nil {
-		err = s.Compile(t.Context())
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
+missing = [404]`)
+	return compiledOnce(t, "stream", f, bug)
 }
 
 func streamCase(t *testing.T, bug string, lines ...string) (*scenarios.Catalogue, *scenarios.Case) {

@@ -17,7 +17,7 @@ import (
 // failInC runs the function fail of the server in C. key is a further line of [[server]].
 func failInC(t *testing.T, how, text, key string) trial {
 	t.Helper()
-	s := serverInC(t, `["sync"]`, fmt.Sprintf("['sync', %q, %q]\n%s", how, text, key))
+	s := serverInCWith(t, fmt.Sprintf("['sync', %q, %q]\n%s", how, text, key))
 	if strings.HasPrefix(how, "full-") {
 		return play(t, s, "no-space n1 #4 = after 0 for 10ms")
 	}
@@ -68,7 +68,7 @@ func TestClearFailuresNeedNoDeclaration(t *testing.T) {
 
 func TestABinaryThatCannotEnd(t *testing.T) {
 	for how, hangs := range map[string]bool{"deadlock": true, "forgets": true, "ignores": false, "well": false} {
-		r := play(t, serverInC(t, `["sync"]`, fmt.Sprintf("['sync', 'stops', %q]", how)), termN1)
+		r := play(t, serverInCWith(t, fmt.Sprintf("['sync', 'stops', %q]", how)), termN1)
 		if hangs != strings.Contains(r.Identity(), "C.stop_at_signal") || hangs != (r.Signature != "") {
 			t.Errorf("%s: %q", how, r.findings())
 		}
@@ -155,7 +155,7 @@ func TestAHandlerMayPanicAtItsOwnDiskError(t *testing.T) {
 
 func TestAnExitAtARefusedCallIsNotAViolation(t *testing.T) {
 	inC := func(how, text string) *System {
-		return serverInC(t, `["sync"]`, fmt.Sprintf("['sync', %q, %q]", how, text))
+		return serverInCWith(t, fmt.Sprintf("['sync', %q, %q]", how, text))
 	}
 	inGo := func(mistakes string) *System { return systemOf(t, "later:setuid later:"+mistakes) }
 	for i, s := range []*System{inC("drops-syslogs-exits", "no user\n"), inC("drops-aborts", ""), inGo("log=no_user later:exit"), inGo("panic=no_user")} {
