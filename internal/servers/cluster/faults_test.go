@@ -288,14 +288,14 @@ func TestSmallServersGetFaultsAtTheirSyncs(t *testing.T) {
 }
 
 func TestReplaySaysThatTheLeaderIsUnknown(t *testing.T) {
-	const why = "no server has the key leads"
+	const why = "a single server or leads = false"
 	for _, c := range []struct {
 		key, line string
 		futile    bool
 	}{
-		{line: "aim-power #0 = at 500ms for 100ms leader", futile: true},
-		{line: "at-send #0 = at 500ms for 100ms kill leader after 2ms", futile: true},
-		{line: "at-send #0 = at 500ms for 100ms kill itself after 2ms"},
+		{line: "aim-power #0 = at 500ms for 100ms leader", key: "leads = false", futile: true},
+		{line: "at-send #0 = at 500ms for 100ms kill leader after 2ms", key: "leads = false", futile: true},
+		{line: "at-send #0 = at 500ms for 100ms kill itself after 2ms", key: "leads = false"},
 		{line: "aim-pause #0 = at 500ms for 100ms leader", key: "leads = { log = 'serves' }"},
 	} {
 		s := systemOf(t, "", "#server", c.key)

@@ -1,7 +1,7 @@
 package cluster
 
 // The key inspect of a [[client]] gives runs an inspector, see package workload. Only a case with the line
-// "inspections" has it, so that earlier cases keep their runs.
+// "inspections" has it.
 
 import (
 	"raftsim/checker"
