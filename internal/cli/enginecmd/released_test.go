@@ -121,7 +121,7 @@ func TestReleasedFilesOpen(t *testing.T) {
 	simrun(t, cli.ExitPass, "export lost.seed --go", `servers.Scenarios(t.Context(), "cluster.toml", "--faults=power")`)
 }
 
-// Real servers take the options that they took then, run.early_end and the versions, and none that only the built-in Raft has.
+// Real servers take the options that they took then, some of the table run, and none that only the built-in Raft has.
 func TestOptionsOfServers(t *testing.T) {
 	enterReleased(t)
 	var report struct{ List []listcmd.ListedOption }
@@ -132,7 +132,7 @@ func TestOptionsOfServers(t *testing.T) {
 	}
 	want := strings.Fields(string(must(os.ReadFile("options.txt"))))
 	want = slices.Insert(want, slices.Index(want, "run.max_steps"), "run.early_end")
-	want = append(want, "run.runtime", "run.revision", "run.behaviour")
+	want = append(want, "run.fixed_clock", "run.outer_godebug", "run.runtime", "run.revision", "run.behaviour")
 	if !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
