@@ -63,12 +63,16 @@ func TestWatchesOfAReplicatedServer(t *testing.T) {
 	buildsServers(t)
 	source := feedSource(t)
 	ofEvery, ofNewest := []string{"failover", "uncommitted"}, []string{"oldest", "failover", "uncommitted"}
-	for _, f := range []feed{
+	feeds := []feed{
+		{name: "SSE with positions from reads", promise: workplan.EveryChange, client: feedOfOneKey, bugs: ofEvery},
 		{name: "every change", promise: workplan.EveryChange, client: positionOfPut + feedOfAllKeys, bugs: ofEvery},
 		{name: "newest change", promise: workplan.NewestChange, client: positionOfPut + feedOfAllKeys, bugs: ofNewest},
-		{name: "SSE with positions from reads", promise: workplan.EveryChange, client: feedOfOneKey, bugs: ofEvery},
 		{name: "newest change with positions from reads", promise: workplan.NewestChange, client: feedOfAllKeys, bugs: ofNewest},
-	} {
+	}
+	if !testlevel.WithRepeats() {
+		feeds = feeds[:1]
+	}
+	for _, f := range feeds {
 		t.Run(f.name, func(t *testing.T) {
 			f.mustPass(t, source)
 			for _, bug := range testlevel.Cases(1, f.bugs) {

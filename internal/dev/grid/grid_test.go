@@ -27,6 +27,9 @@ func TestGrid(t *testing.T) {
 		if !testlevel.InPart(t, c.name) { // the cells of one setup share their known lists
 			continue
 		}
+		if !testlevel.WithRepeats() && c.isRepeat() {
+			continue
+		}
 		list := cmp.Or(lists[c.name+c.model()], new(knownList))
 		lists[c.name+c.model()] = list
 		t.Run(c.bug.name+"/"+c.name, func(t *testing.T) {
@@ -62,6 +65,17 @@ func cells() (all []cell) {
 		all = append(all, column...)
 	}
 	return all
+}
+
+// isRepeat reports whether other cells of the sample have the bug of this one, and a test of package cluster or requests has its setup.
+// Of the setups with a known bug, one stays.
+func (c cell) isRepeat() bool {
+	if c.known != nil {
+		return c.known.name != "exit"
+	}
+	return slices.Contains([]string{
+		"may-recover", "may-recover-parts", "ignored-assertions", "no-effect", "error", "unjudged", "max-down", "spared",
+	}, c.name)
 }
 
 // lastSeed is far beyond the first hit of any bug.

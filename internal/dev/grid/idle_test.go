@@ -13,6 +13,7 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/cli/enginecmd"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/servers/workload"
 )
 
@@ -110,16 +111,24 @@ func TestNoIdleOrWeakerCheckShowsAFix(t *testing.T) {
 			}
 			write(name, [2]string{})
 			seedFile := row.find(t)
+			// A store compares the same records as a replay. These two rows have its states fixed and gone.
+			withStore := name == "keys" || name == "assertions" || testlevel.WithRepeats()
+			recheck := func(edit string, isFix bool) {
+				replay(t, seedFile, edit, isFix)
+				if withStore {
+					row.secondNight(t, edit, isFix)
+				}
+			}
 
 			write("fixed", [2]string{})
-			row.recheck(t, seedFile, "fixed", true)
+			recheck("fixed", true)
 			write("idle "+name, row.idle)
-			row.recheck(t, seedFile, "idle", false)
+			recheck("idle", false)
 			write("fixed", row.weaker)
 			if row.keepsBug {
 				write(name, row.weaker)
 			}
-			row.recheck(t, seedFile, "weaker", false)
+			recheck("weaker", false)
 
 			text, err := os.ReadFile(seedFile)
 			check(t, err)
@@ -161,9 +170,8 @@ func (r idleRow) find(t *testing.T) string {
 	return files[0]
 }
 
-// recheck replays the file, and makes a second night in a copy of the store.
-func (r idleRow) recheck(t *testing.T, seedFile, store string, isFix bool) {
-	replay(t, seedFile, store, isFix)
+// secondNight makes that night in a copy of the store.
+func (r idleRow) secondNight(t *testing.T, store string, isFix bool) {
 	check(t, os.CopyFS(store, os.DirFS("store")))
 	cases, _ := filepath.Glob(store + "/nights/*/case-*")
 	for _, name := range cases { // the replay stands for these, so the new runs alone must decide

@@ -1,6 +1,10 @@
 package grid
 
-import "testing"
+import (
+	"testing"
+
+	"raftsim/internal/dev/testlevel"
+)
 
 const lockRequests = `
 acquire = "POST /acquire?k=${key}&v=${client}&ttl=${ttl}"
@@ -43,6 +47,7 @@ func TestLeasesOfGoClientWithClockFaults(t *testing.T) {
 }
 
 func TestLeasesWithTheClocksOfSeveralServers(t *testing.T) {
+	testlevel.Repeats(t, "TestLeasesOfGoClientWithClockFaults")
 	p := withTTL("200ms")
 	p.server, p.faults = "count = 3", `"clock", "suspend"`
 	p.mustPass(t, "lease")

@@ -3,6 +3,8 @@ package grid
 import (
 	"strings"
 	"testing"
+
+	"raftsim/internal/dev/testlevel"
 )
 
 func TestPositions(t *testing.T) {
@@ -18,6 +20,9 @@ always = ["delete", "trim"]`
 	} {
 		t.Run(name, func(t *testing.T) {
 			p.mustPass(t, "revision")
+			if name != "file" && !testlevel.WithRepeats() {
+				return
+			}
 			p.mustFail(t, "revision-back", "LIN/wrong-position: one revision was given twice after a restart")
 			p.mustFail(t, "id-forgotten", "LIN/wrong-position: one id was given twice after a restart")
 			p.requests = strings.NewReplacer("next =", "#", "cas =", "#").Replace(p.requests)

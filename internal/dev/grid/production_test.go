@@ -35,7 +35,11 @@ func TestOperatorReplacesMembers(t *testing.T) {
 	buildsServers(t)
 	keepsIDs := setup{tables: strings.NewReplacer("find =", "# find =", "${id}", "${name}", `"POST /add?key=${name}"`, `{ request = "POST /add?key=${name}", ok = [200, 409] }`).Replace(operator)}
 	withSteps := setup{habit: "sealed", tables: steps + operator}
-	for _, s := range []setup{named("operator"), keepsIDs, withSteps} {
+	correct := []setup{named("operator")}
+	if testlevel.WithRepeats() {
+		correct = append(correct, keepsIDs, withSteps)
+	}
+	for _, s := range correct {
 		r := cell{bug: noBug, setup: s}.campaign(t, "", "--seeds", "1-12")
 		if r.ExitCode != cli.ExitPass || r.Evidence.Counts.Replaced == 0 {
 			t.Errorf("want a pass with replacements; got %v", r)
@@ -65,12 +69,19 @@ func TestMistakesInProductionFiles(t *testing.T) {
 	buildsServers(t)
 	store, err := filepath.Abs("testdata/store")
 	check(t, err)
-	for _, m := range []struct {
+	type mistake struct {
 		setup, old, now string
 		code            int
 		want            string
-	}{
+	}
+	mistakes := []mistake{
 		{"grpc", "Store/Read", "Store/Raed", cli.ExitUsage, "client.get: the types have no method grid.Store/Raed: did you mean grid.Store/Read?"},
+		{"steps", "${captured token}", "${captured tokn}", cli.ExitUsage, "did you mean token?"},
+		{"steps", `["make-key"]`, `["-no-such-flag"]`, cli.ExitUsage, "has failed: \"exit code 2 after: "},
+		{"steps", "${captured token}", "x", cli.ExitViolation, "unsealed: false"},
+		{"versions", "old=${version}", "old=1${version}", cli.ExitViolation, "also after a delete"},
+	}
+	repeats := []mistake{
 		{"grpc", `"old":`, `"odl":`, cli.ExitUsage, "client.cas: Request has no field odl: did you mean old?"},
 		{"grpc", "0.value", "0.valeu", cli.ExitUsage, "did you mean value?"},
 		{"grpc", "0.value", "value", cli.ExitUsage, "put a position before it"},
@@ -78,15 +89,15 @@ func TestMistakesInProductionFiles(t *testing.T) {
 		{"grpc", `missing = ["NOT_FOUND"]`, `missing = ["NotFund"]`, cli.ExitUsage, "did you mean NotFound?"},
 		{"grpc", `, json = "0.value"`, "", cli.ExitUsage, "must name the field of the response"},
 		{"grpc", `"put"`, "7", cli.ExitUsage, "the body does not fit Request"},
-		{"steps", "${captured token}", "${captured tokn}", cli.ExitUsage, "did you mean token?"},
-		{"steps", `["make-key"]`, `["-no-such-flag"]`, cli.ExitUsage, "has failed: \"exit code 2 after: "},
-		{"steps", "${captured token}", "x", cli.ExitViolation, "unsealed: false"},
 		{"steps", "auth.token", "auth.tokens", cli.ExitViolation, "n1 has not finished the step in line"},
 		{"steps", "no_effect =", "setup = ['POST /init']\nno_effect =", cli.ExitViolation, "list it under ok in that request"},
-		{"versions", "old=${version}", "old=1${version}", cli.ExitViolation, "also after a delete"},
 		{"linearizable-http", "old=${old}", "old=x${old}", cli.ExitViolation, "sends an empty ${old}"},
 		{"versions", `version = "version"`, `version = "revision"`, cli.ExitViolation, "the answer has no field revision"},
-	} {
+	}
+	if testlevel.WithRepeats() {
+		mistakes = append(mistakes, repeats...)
+	}
+	for _, m := range mistakes {
 		folder := t.TempDir()
 		text := strings.Replace(cell{bug: noBug, setup: named(m.setup)}.file(store), m.old, m.now, 1)
 		check(t, os.WriteFile(filepath.Join(folder, "cluster.toml"), []byte(text), 0o644))

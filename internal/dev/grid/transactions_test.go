@@ -34,10 +34,14 @@ func TestTransactionsFromGo(t *testing.T) {
 }
 
 func TestTransactionsPassAtTheLevelOfTheServer(t *testing.T) {
-	for _, c := range []struct{ bug, level string }{
+	servers := []struct{ bug, level string }{
 		{"write-skew", "snapshot"}, {"old-snapshot", "serializable"}, {"read-skew", "read-committed"},
 		{"none", "session-serializable"}, {"write-skew", "session-snapshot"},
-	} {
+	}
+	if !testlevel.WithRepeats() {
+		servers = servers[:1]
+	}
+	for _, c := range servers {
 		p := promised{requests: requestsWithTransactions, workload: fmt.Sprintf("positions = 'store'\nisolation = %q", c.level)}
 		r := p.campaign(t, c.bug, "--seeds", fmt.Sprint("1-", testlevel.Size(6, 300)))
 		if r.ExitCode != cli.ExitPass {

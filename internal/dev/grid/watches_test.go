@@ -34,6 +34,9 @@ func TestWatches(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			p.mustPass(t, "watch event")
+			if name != "lines" && !testlevel.WithRepeats() {
+				return
+			}
 			p.mustFail(t, "watch-drops-delete", "LIN/wrong-watch: a watch missed a delete")
 			p.mustFail(t, "watch-repeats", "LIN/wrong-watch: a watch got an event twice")
 			p.mustFail(t, "watch-holds-last", "LIN/wrong-watch: a watch did not catch up")
@@ -63,6 +66,10 @@ func TestAFeedThatRepeatsOwesAllElse(t *testing.T) {
 
 func TestAStreamThatStalls(t *testing.T) {
 	watching("from=${from}", eventFields).mustFail(t, "watch-stalls", "LIN/wrong-watch: a watch did not catch up")
+}
+
+func TestAStreamOfAGoClientThatStalls(t *testing.T) {
+	testlevel.Repeats(t, "TestAStreamThatStalls")
 	p := promised{workload: "positions = 'store'" + watchesFromGo, env: "KEEPS_ALIVE", faults: `"pause"`}
 	p.mustPass(t, "watch event")
 	p.mustFail(t, "watch-stalls", "LIN/wrong-watch: a watch did not catch up")
@@ -77,7 +84,9 @@ put = { request = "Put", body = '{"key": "${key}", "value": "${value}"}', positi
 body = '{"revision": "${from}"}'
 request = "` + method + "\"\n" + strings.ToLower(eventFields)}
 		p.mustPass(t, "watch event")
-		p.mustFail(t, "watch-holds-last", "LIN/wrong-watch: a watch did not catch up")
+		if method == "Watch" || testlevel.WithRepeats() {
+			p.mustFail(t, "watch-holds-last", "LIN/wrong-watch: a watch did not catch up")
+		}
 	}
 }
 
