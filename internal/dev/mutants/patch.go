@@ -78,7 +78,7 @@ func readPatch(file string) (*patch, error) {
 		}
 	}
 	if hasTest := p.test != (requirements.Test{}); hasTest == (len(p.violates) > 0) {
-		return nil, fmt.Errorf("%s: a line before the diff must say what the bug breaks: either violates: or test:", file)
+		return nil, fmt.Errorf("%s: a line before the diff must say what the bug breaks, with either \"violates:\" or \"test:\"", file)
 	}
 	return p, nil
 }

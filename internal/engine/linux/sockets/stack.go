@@ -136,8 +136,7 @@ func (s *Stack) Listens(port uint16) bool {
 
 func (s *Stack) now() sim.Time { return s.config.Run.Kernel.Now() }
 
-func loopback() netip.Addr    { return netip.AddrFrom4([4]byte{127, 0, 0, 1}) }
-func nowhere() netip.AddrPort { return netip.AddrPortFrom(netip.IPv4Unspecified(), 0) }
+func loopback() netip.Addr { return netip.AddrFrom4([4]byte{127, 0, 0, 1}) }
 
 // owns reports whether ip is an address of this machine.
 func (s *Stack) owns(ip netip.Addr) bool { return ip.IsLoopback() || ip == s.config.Address }
