@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 const bundleSecret = "a-secret-of-the-build-machine"
@@ -30,7 +31,7 @@ func TestBundles(t *testing.T) {
 	maker := filepath.Join(t.TempDir(), "simrun")
 	tool(t, true, "go", "build", "-o", maker, "raftsim/cmd/simrun")
 	t.Setenv("TOKEN", bundleSecret)
-	t.Run("servers", func(t *testing.T) { bundleOfServers(t, maker) })
+	t.Run("servers", func(t *testing.T) { bundleOfServers(t, maker, either(testlevel.WithRepeats(), "7-12", "11")) })
 	t.Run("tests", func(t *testing.T) { bundleOfTests(t, maker) })
 	t.Run("built-in", func(t *testing.T) {
 		t.Chdir(t.TempDir())
@@ -106,7 +107,7 @@ func (w worker) findsTheSame(line, flagsOfSource string) {
 	w.refuses("bisect --good v1 "+seedFile, "needs the source")
 }
 
-func bundleOfServers(t *testing.T, maker string) {
+func bundleOfServers(t *testing.T, maker, seeds string) {
 	t.Chdir(t.TempDir())
 	simrun(t, cli.ExitPass, "init cluster")
 	edit("sim/server/main.go", "check(folder.Sync())", "")
@@ -117,7 +118,7 @@ func bundleOfServers(t *testing.T, maker string) {
 	tool(t, true, "sh", "-c", "git init -q && git -c user.name=a -c user.email=a@b commit --no-gpg-sign --allow-empty -qm a")
 	const flags = "--cluster . --setting cache=false"
 	w := newWorker(t, maker, flags+" --cover c.out")
-	w.findsTheSame("campaign mixed --seeds 7-12 --workers 1", flags) // with more, any failing seed can get a first file
+	w.findsTheSame("campaign mixed --seeds "+seeds+" --workers 1", flags) // with more workers, any failing seed can get a first file
 	const view = "--setting=cache=false view mixed --seed "
 	w.run(cli.ExitViolation, "report store -v", "--bundle .. "+view)
 	w.run(cli.ExitPass, view+"1 --out a.html")

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 // enterCopy makes a module from a folder of testdata.
@@ -55,12 +56,14 @@ func TestCgoSQLite(t *testing.T) {
 	enterCopy(t, "sqlite")
 	simrun(t, cli.ExitPass, "--cluster . bundle -o ../c.tar.gz")
 	const campaign = "--bundle ../c.tar.gz campaign mixed --shrink 0 --workers 1 --server-arg "
-	simrun(t, cli.ExitViolation, campaign+"OFF --seeds 1-5", "DUR/missing-sync: the write of db-wal", "a write was lost")
-	simrun(t, cli.ExitPass, campaign+"FULL --seeds 1-20")
+	simrun(t, cli.ExitViolation, campaign+"OFF --seeds 1-5 --stop-at LIN", "DUR/missing-sync: the write of db-wal", "a write was lost")
+	simrun(t, cli.ExitPass, campaign+"FULL --seeds "+either(testlevel.WithRepeats(), "1-20", "1-3"))
 	simrun(t, cli.ExitNotDeterministic, campaign+"FULL --server-arg random --seeds 1-5", "RDRAND")
 	simrun(t, cli.ExitViolation, campaign+"FULL --server-arg rust --seeds 1-1", "panic: gap, in log.rs")
-	edit("cluster.toml", `["power"]`, `["power", "failed-sync", "kill", "torn"]`)
-	simrun(t, cli.ExitViolation, "--cluster . campaign mixed --shrink 0 --workers 1 --server-arg FULL --seeds 1-200 --stop-at LIN", "after a failed sync and a power loss")
+	if testlevel.WithRepeats() {
+		edit("cluster.toml", `["power"]`, `["power", "failed-sync", "kill", "torn"]`)
+		simrun(t, cli.ExitViolation, "--cluster . campaign mixed --shrink 0 --workers 1 --server-arg FULL --seeds 1-200 --stop-at LIN", "after a failed sync and a power loss")
+	}
 
 	edit("cluster.toml", "1GiB", "1GB")
 	simrun(t, cli.ExitUsage, "--cluster . run calm", "cluster.toml:7", "like 4GiB")

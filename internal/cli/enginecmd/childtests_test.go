@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 // toolProgram does what its first argument says.
@@ -227,7 +228,7 @@ func TestTestsStartPrograms(t *testing.T) {
 		"several/inner.go": innerProgram, "several/broken.go": "package main\n\nfunc main() { missing() }\n",
 	})
 	const test = "test ./a --workers 1 --shrink 0 "
-	simrun(t, cli.ExitPass, test+"-run Good -count 10", "6 passed")
+	simrun(t, cli.ExitPass, test+"-run Good -count "+either(testlevel.WithRepeats(), "10", "2"), "6 passed")
 	simrun(t, cli.ExitPass, test+"-run GoodStart -v", "[inherited]  /src/a ")
 	simrun(t, cli.ExitViolation, test+"-run GoodPipes -short -v", "still runs at the limit", "main.sleeps")
 	for name, part := range map[string]string{

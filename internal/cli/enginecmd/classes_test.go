@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 func TestClassesOfFailures(t *testing.T) {
@@ -39,7 +40,7 @@ func TestOtherModule(t *testing.T) { done := false; other.Flush(func() { work(9)
 	t.Run("long delays", longDelaysShowOrderOrClock)
 	t.Run("same run", experimentsRepeatTheRun)
 	t.Run("timing passes", timingFailuresCanPass)
-	t.Run("bugs do not", bugsNeverPassAsTiming)
+	t.Run("bugs do not", func(t *testing.T) { bugsNeverPassAsTiming(t, testlevel.WithRepeats()) })
 }
 
 const sorted = "test --workers 1 --shrink 0 "
@@ -102,12 +103,16 @@ func timingFailuresCanPass(t *testing.T) {
 		"TestTimingDeadline", "TestTimingPolls", "timers_test.go:17")
 }
 
-func bugsNeverPassAsTiming(t *testing.T) {
-	for _, test := range [...]string{
-		"TestOrder", "LostUpdate", "LostWakeUp", "HalfDone", "Library", "LatePanic",
+func bugsNeverPassAsTiming(t *testing.T, withRepeats bool) {
+	tests := []string{
+		"TestOrder", "LostUpdate", "HalfDone", "Library", "LatePanic",
 		"OtherModule", "NeverHalfway", "EventuallyLost", "Clock", "PacedRace", "StaggeredRace", "UnusedSleep",
-	} {
-		out := simrun(t, cli.ExitViolation, sorted+"--allow-timing -count 100 -run "+test)
+	}
+	if withRepeats {
+		tests = append(tests, "LostWakeUp")
+	}
+	for _, test := range tests {
+		out := simrun(t, cli.ExitViolation, sorted+"--allow-timing -count 100 -run "+test+either(withRepeats, "", " -failfast"))
 		if strings.Contains(out, "not counted") {
 			t.Error(out)
 		}

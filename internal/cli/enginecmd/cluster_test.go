@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 var rewrite = flag.Bool("rewrite", false, "copy the module simclient into the folders start and python")
@@ -159,7 +160,9 @@ func TestFewPermittedFaults(t *testing.T) {
 	const rare = "--cluster . campaign mixed --seeds 7-26 --workers 1 --set disk.full=1/1000000 --store store"
 	simrun(t, cli.ExitPass, rare, "faults that never took effect: full-disk")
 	simrun(t, cli.ExitPass, "--cluster . campaign mixed --seeds 7 -v", "never checked: failures that come more than a timeout after")
-	simrun(t, cli.ExitPass, rare+" --format junit", "never injected in 20 runs: full-disk")
+	if testlevel.WithRepeats() {
+		simrun(t, cli.ExitPass, rare+" --format junit", "never injected in 20 runs: full-disk")
+	}
 	simrun(t, cli.ExitPass, "report store -v", "- full-disk", "switched off in this night: messages, clock, goroutine, aimed, reset, sigterm,")
 	simrun(t, cli.ExitInconclusive, "--cluster . campaign mixed --seeds 7-16 --faults full-disk --set disk.full=1/1000000", "inconclusive: no fault took effect")
 	simrun(t, cli.ExitPass, "--cluster . run mixed -v --faults kill --seed 3", "kill (at any time) ")

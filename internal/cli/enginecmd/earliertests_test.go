@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 const causeAndVictim = `package mine
@@ -32,6 +33,9 @@ func TestSkippedCauseIsNoFix(t *testing.T) {
 	buildsServers(t)
 	for symptom, code := range map[string]int{"for {}": cli.ExitInternal, `t.Error("dirty")`: cli.ExitViolation} {
 		t.Run(symptom, func(t *testing.T) {
+			if code == cli.ExitInternal {
+				testlevel.Repeats(t, "TestEndlessLoopEndsTheCommand")
+			}
 			enterModule(t, map[string]string{"a_test.go": causeAndVictim})
 			edit("a_test.go", "SYMPTOM", symptom)
 			const night = "test --hang 2s --shrink 0 --max-delay 0 --store store --night "

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 var functionHeader = regexp.MustCompile(`(?m)^func .*\{$`)
@@ -31,11 +32,11 @@ func editHarmlessly(file, withTicker string) {
 // times matches the time of a violation, and that of the end of the run, which follows from the last answer.
 var times = regexp.MustCompile(`at [\d.]+.?s, step|[\d.]+.?s of virtual time`)
 
-// sameAfterEdits replays files before and after an edit. Each must have its failure at the same nanosecond.
-func sameAfterEdits(t *testing.T, pattern string, edit func()) {
+// sameAfterEdits replays the files of simrun-out before and after an edit. Each must have its failure at the same nanosecond.
+func sameAfterEdits(t *testing.T, fewestFiles int, edit func()) {
 	t.Helper()
-	files := must(filepath.Glob(pattern))
-	if len(files) < 4 {
+	files := must(filepath.Glob("simrun-out/*.seed"))
+	if len(files) < fewestFiles {
 		t.Fatalf("only these files: %v", files)
 	}
 	replay := func() (all []string) {
@@ -59,10 +60,11 @@ func TestEditsKeepTheFailureOfAGoTest(t *testing.T) {
 	buildsServers(t)
 	read := func(name string) string { return string(must(os.ReadFile("../../../testdata/racy/" + name))) }
 	enterModule(t, map[string]string{"raft.go": read("raft.go"), "raft_test.go": read("raft_test.go")})
-	for _, seed := range []string{"1", "21", "41", "61", "81"} {
+	seeds := either(testlevel.WithRepeats(), []string{"1", "21", "41", "61", "81"}, []string{"1", "21"})
+	for _, seed := range seeds {
 		simrun(t, cli.ExitViolation, "test --workers 1 --shrink 0 -failfast -count 20 --seed "+seed)
 	}
-	sameAfterEdits(t, "simrun-out/*.seed", func() {
+	sameAfterEdits(t, len(seeds), func() {
 		editHarmlessly("raft.go", "campaign") // before its own closure
 		editHarmlessly("raft_test.go", "TestAgreement")
 	})
@@ -73,14 +75,18 @@ func TestEditsKeepTheFailureOfAServer(t *testing.T) {
 	t.Chdir(t.TempDir())
 	simrun(t, cli.ExitPass, "init cluster .")
 	edit("sim/server/main.go", "check(folder.Sync())", "")
-	for _, seeds := range []string{"1-15", "16-30", "31-45", "46-60"} {
+	shortenRuns()
+	searches := either(testlevel.WithRepeats(), []string{"1-15", "16-30", "31-45", "46-60"}, []string{"1-15"})
+	for _, seeds := range searches {
 		simrun(t, cli.ExitViolation, "--cluster . campaign mixed --workers 1 --shrink 1ns --stop-at LIN --seeds "+seeds)
 	}
-	simrun(t, cli.ExitPass, "shrink --time 0 "+must(filepath.Glob("simrun-out/*.seed"))[0])
-	if small := must(filepath.Glob("simrun-out/*-small.seed"))[0]; !strings.Contains(string(must(os.ReadFile(small))), "\nbehaviour = ") {
-		t.Error("shrinking has changed the runtime")
+	if testlevel.WithRepeats() {
+		simrun(t, cli.ExitPass, "shrink --time 0 "+must(filepath.Glob("simrun-out/*.seed"))[0])
+		if small := must(filepath.Glob("simrun-out/*-small.seed"))[0]; !strings.Contains(string(must(os.ReadFile(small))), "\nbehaviour = ") {
+			t.Error("shrinking has changed the runtime")
+		}
 	}
-	sameAfterEdits(t, "simrun-out/*.seed", func() { editHarmlessly("sim/server/main.go", "main") })
+	sameAfterEdits(t, len(searches), func() { editHarmlessly("sim/server/main.go", "main") })
 }
 
 // busyTest fails in each run. How far its loop gets shows when the clock has jumped.
@@ -112,8 +118,9 @@ func TestBusy(t *testing.T) {
 func TestEditsKeepTheRunOfABusyLoop(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{"a_test.go": busyTest})
-	for _, seed := range []string{"1", "2", "3", "4"} {
+	seeds := either(testlevel.WithRepeats(), []string{"1", "2", "3", "4"}, []string{"1"})
+	for _, seed := range seeds {
 		simrun(t, cli.ExitViolation, "test --workers 1 --shrink 0 --max-delay 10us --seed "+seed)
 	}
-	sameAfterEdits(t, "simrun-out/*.seed", func() { editHarmlessly("a_test.go", "TestBusy") })
+	sameAfterEdits(t, len(seeds), func() { editHarmlessly("a_test.go", "TestBusy") })
 }

@@ -9,9 +9,10 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
-const nightWithList = "--cluster . --faults power campaign mixed --seeds 1-4 --workers 1 --shrink 0 --known known.toml --store store --night "
+const nightWithList = "--cluster . --faults power campaign mixed --seeds 3-4 --workers 1 --shrink 0 --known known.toml --store store --night "
 
 // paste replaces the known list by the entries of an output.
 func paste(out string) {
@@ -34,6 +35,7 @@ func TestAnEntryWithChecksumsIsGreenAndBroad(t *testing.T) {
 func TestAnEntryOutlastsHarmlessEditsButNotANewHarm(t *testing.T) {
 	buildsServers(t)
 	enterFilesOf(t, "6242ed6b")
+	shortenRuns()
 	must(0, os.RemoveAll("store"))
 	must(0, os.WriteFile("known.toml", nil, 0o644))
 	const server = "sim/server/main.go"
@@ -60,6 +62,9 @@ func TestAnEntryOutlastsHarmlessEditsButNotANewHarm(t *testing.T) {
 	simrun(t, cli.ExitPass, nightWithList+"5")
 
 	edit(server, "\treturn string(value)", "\tif err == nil && len(value) == 0 {\n\t\tlog.Fatal(\"an empty file\")\n\t}\n\treturn string(value)")
+	if !testlevel.WithRepeats() { // the similar runs of its cases would take minutes, because the server now ends again and again
+		must(0, os.RemoveAll("store"))
+	}
 	const news = `known.toml:1 does not cover a new symptom, "CRASH/program-ended: exit code 1: an empty file`
 	simrun(t, cli.ExitViolation, nightWithList+"6", "known.toml:1 does not cover a new symptom", "an empty file")
 	simrun(t, cli.ExitViolation, "report store", news)

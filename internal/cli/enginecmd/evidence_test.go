@@ -12,6 +12,7 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/dev/testlevel"
 )
 
 // lateServer keeps its data on n1, and the others redirect. With the argument slow, it takes writes only after 6 seconds. With
@@ -102,8 +103,10 @@ func TestFaultsWaitUntilTheClusterHasFormed(t *testing.T) {
 	enterLateServer(t)
 	withoutBulk := []string{"[disk]", "[snapshots]\nbulk_writes = 0\n[disk]"}
 	useFile(withoutBulk...)
-	// The shrinker compares the run of the seed with that of its explicit case.
-	command(t, cli.ExitViolation, "campaign mixed --seeds 1-6 --workers 1 --server-arg slow --stop-at LIN", "-small.seed")
+	if testlevel.WithRepeats() {
+		// The shrinker compares the run of the seed with that of its explicit case.
+		command(t, cli.ExitViolation, "campaign mixed --seeds 1-6 --workers 1 --server-arg slow --stop-at LIN", "-small.seed")
+	}
 	command(t, cli.ExitPass, fewSeeds+" --server-arg voters")
 	for _, key := range [][]string{
 		{"#server", `formed = { log = "promoted ${name}" }`},

@@ -14,6 +14,7 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/check/names"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 	"raftsim/scenarios/servers"
@@ -112,7 +113,9 @@ func TestExperimentsCanBeCutShort(t *testing.T) {
 		if len(files) != 1 || strings.Contains(out, cause) || !strings.Contains(out, "finish: ") || strings.Contains(out, "found in") {
 			t.Fatalf("files %q after\n%s", files, out)
 		}
-		simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), files[0]+" fails: ", "reproduced", cause)
+		if folder == "signal" || testlevel.WithRepeats() {
+			simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), files[0]+" fails: ", "reproduced", cause)
+		}
 	}
 	interrupted(t, "--cluster . run mixed --seed 3 --save run.seed", "fails: ", "saved as run.seed", "mixed seed 3: violation", cut)
 	interrupted(t, "replay run.seed --explicit late.seed", "fails: ", "reproduced", cut)
@@ -120,10 +123,12 @@ func TestExperimentsCanBeCutShort(t *testing.T) {
 		t.Error("replay has gone on after its interrupt")
 	}
 	simrun(t, cli.ExitViolation, "replay run.seed --experiments off --format json", `"cut_short"`)
-	out := simrun(t, cli.ExitViolation, "replay run.seed --experiments off", off+" finish: ")
-	simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), cause)
-	simrun(t, cli.ExitViolation, "--cluster . run mixed --seed 3 --experiments off", off+" finish: ", " run mixed --seed 3 tested: ")
-	simrun(t, cli.ExitViolation, "--cluster . campaign mixed --seeds 3 --experiments off", off+" finish: ", "explain: ", "-small.seed")
+	if testlevel.WithRepeats() {
+		out := simrun(t, cli.ExitViolation, "replay run.seed --experiments off", off+" finish: ")
+		simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), cause)
+		simrun(t, cli.ExitViolation, "--cluster . run mixed --seed 3 --experiments off", off+" finish: ", " run mixed --seed 3 tested: ")
+		simrun(t, cli.ExitViolation, "--cluster . campaign mixed --seeds 3 --experiments off", off+" finish: ", "explain: ", "-small.seed")
+	}
 	simrun(t, cli.ExitUsage, "replay run.seed --experiments never", "must be a time like 30s, off, or all")
 }
 
@@ -221,7 +226,9 @@ func TestHangsEndAfterTenMinutes(t *testing.T) {
 		if files := must(filepath.Glob(test + "/*.seed")); len(files) != 1 || strings.Contains(textOf(files[0]), "similar runs") {
 			t.Errorf("%s has further runs: %q", test, files)
 		}
-		simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), "reproduced", "10m0.0")
+		if test == "TestWaits" || testlevel.WithRepeats() {
+			simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), "reproduced", "10m0.0")
+		}
 	}
 	out := simrun(t, cli.ExitViolation, "test -v -timeout 1h -run TestWaits", "panic: test timed out after 1h0m0s")
 	simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), "the same run", "1h0m")

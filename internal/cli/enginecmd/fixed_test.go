@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 // The server skips its sync in about half of its lives, as its random numbers decide.
@@ -52,7 +53,9 @@ func TestFixIsMeasured(t *testing.T) {
 
 	edit(serverFile, "draw == 1", "true")
 	simrun(t, cli.ExitPass, "replay lost-small.seed", "passes now (before: "+before+" similar runs; now: 0 of 60)")
-	simrun(t, cli.ExitPass, "replay measured.seed --format json", `"outcome": "passes now"`, `"before": { "failed": 5,`, `"now": { "failed": 0, "runs": 60 }`)
+	if testlevel.WithRepeats() {
+		simrun(t, cli.ExitPass, "replay measured.seed --format json", `"outcome": "passes now"`, `"before": { "failed": 5,`, `"now": { "failed": 0, "runs": 60 }`)
+	}
 	simrun(t, cli.ExitInconclusive, "replay rare.seed --search 5", "cannot tell (before: 2 of 20", "176 similar runs must pass")
 	simrun(t, cli.ExitInconclusive, "replay stall.seed --search 20", "cannot tell", "1 fault of the file never took effect", "goroutine n1 #5")
 	simrun(t, cli.ExitInconclusive, "replay idle.seed --search 20", "cannot tell", "crash n1 sync t7 #900")
@@ -64,6 +67,7 @@ func TestFixIsMeasured(t *testing.T) {
 }
 
 func TestCampaignWritesTheLastingForm(t *testing.T) {
+	testlevel.Repeats(t, "TestEditsKeepTheFailureOfAServer")
 	enterProject(t)
 	edit(serverFile, syncs, syncsNot)
 	replay := commandIn(t, simrun(t, cli.ExitViolation, "--cluster . --faults power campaign mixed --seeds 1-20 --stop-at LIN --shrink 1ns"), "replay")

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 // Each of these tests needs a delay at one kind of place.
@@ -101,7 +102,12 @@ func TestEachKindOfPlaceHasDelays(t *testing.T) {
 		"Receive": "before it receives", "Close": "before it closes", "Select": "before it enters a select", "WaitGroup": "before it changes a WaitGroup",
 		"File": "before it makes a system call", "Parent": "after it has started a goroutine", "Child": "before it begins", "Disk": "before it makes a system call", "Write": "before it makes a system call",
 	} {
-		out := simrun(t, cli.ExitViolation, "test -v -count 200 -failfast --shrink 1h -run ^Test"+test+"$", "the failure needs 1 delay of at most ")
+		search := "test -v --workers 1 -count 200 -failfast -run ^Test" + test + "$ --shrink "
+		if test != "Lock" && !testlevel.WithRepeats() {
+			simrun(t, cli.ExitViolation, search+"0", "FAIL  mine")
+			continue
+		}
+		out := simrun(t, cli.ExitViolation, search+"1h", "the failure needs 1 delay of at most ")
 		simrun(t, cli.ExitPass, commandIn(t, out, "explain"), when, "(a_test.go:")
 	}
 }
@@ -171,8 +177,9 @@ func TestFromFlakyTestToItsFix(t *testing.T) {
 	simrun(t, cli.ExitViolation, "replay --explicit lines.seed "+whole, "this is the same run")
 
 	must(0, os.WriteFile("notes.txt", nil, 0o600)) // other files of the module do not change a run
-	if out := simrun(t, cli.ExitViolation, "replay --format json "+strings.Repeat(whole+" ", 100)); strings.Count(out, `"same_digest": true`) != 100 {
-		t.Errorf("not all of 100 replays have the digest:\n%.3000s", out)
+	replays := either(testlevel.WithRepeats(), 100, 5)
+	if out := simrun(t, cli.ExitViolation, "replay --format json "+strings.Repeat(whole+" ", replays)); strings.Count(out, `"same_digest": true`) != replays {
+		t.Errorf("not all of %d replays have the digest:\n%.3000s", replays, out)
 	}
 
 	// A log line moves nothing.
@@ -185,7 +192,9 @@ func TestFromFlakyTestToItsFix(t *testing.T) {
 		t.Errorf("exit code %d\n%s", code, &text)
 	}
 	t.Chdir(folder)
-	simrun(t, cli.ExitPass, "test -count 1000", "ok    mine  1000 seeds")
+	if testlevel.WithRepeats() {
+		simrun(t, cli.ExitPass, "test -count 1000", "ok    mine  1000 seeds")
+	}
 }
 
 func TestDebuggerStopsTests(t *testing.T) {

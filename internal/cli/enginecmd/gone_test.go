@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 const weakenedTests = `package inner
@@ -74,6 +75,9 @@ func TestWeakened(t *testing.T) {
 		{name: "workspace", work: "go 1.26\nuse (\n\t./inner\n\t./judge\n\t./lib\n)\n"},
 	} {
 		t.Run(link.name, func(t *testing.T) {
+			if link.work != "" {
+				testlevel.Repeats(t, "TestFindingIsOnlyGoneAfterAChangedHelperInAnotherModule")
+			}
 			files := map[string]string{
 				"inner/go.mod":     "module example.com/inner\ngo 1.26\n" + link.mod,
 				"inner/a_test.go":  tests,

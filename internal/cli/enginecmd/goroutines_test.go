@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 const oneSeed = "test --workers 1 --shrink 0 "
@@ -52,7 +53,9 @@ func TestDeadlocksAndLeaks(t *testing.T) {
 	simrun(t, cli.ExitInconclusive, oneSeed+"--leaks -run ASpinner", "leaks are unknown")
 	simrun(t, cli.ExitViolation, oneSeed+"-cpu 1 -run PoolOf", "deadlock: ")
 	simrun(t, cli.ExitViolation, oneSeed+"-timeout 1s -run AmongMany", "TestTimeoutAmongMany: panic: test timed out after 1s")
-	simrun(t, cli.ExitViolation, oneSeed+"-timeout 5s -run FastTicker", "FastTicker: deadlock: ") // the first look would come after 10 s
+	if testlevel.WithRepeats() {
+		simrun(t, cli.ExitViolation, oneSeed+"-timeout 5s -run FastTicker", "FastTicker: deadlock: ") // the first look would come after 10 s
+	}
 	repeatsItself(t, "TEST-deadlock")
 }
 

@@ -90,6 +90,19 @@ func needsSimulatedLinux(t *testing.T, folder string) {
 	must(0, err)
 }
 
+// either returns the seeds or cases of a test: all with its repeats, and else the few that .ci/run needs.
+func either[T any](withRepeats bool, all, few T) T {
+	if withRepeats {
+		return all
+	}
+	return few
+}
+
+// shortenRuns edits the cluster.toml of init cluster.
+func shortenRuns() {
+	edit("cluster.toml", "\n[faults]", "\n[snapshots]\nbulk_writes = 0\n[faults]\nwindow = '1s'\nrecovery = '2s'")
+}
+
 func must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)

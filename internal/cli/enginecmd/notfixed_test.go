@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 // plantedBug is a bug in a file of testdata/notfixed. Each list has pairs of an old and a new text.
@@ -34,6 +35,7 @@ var idleEdits = []struct {
 }
 
 func TestOnlyAFixIsFixed(t *testing.T) {
+	testlevel.Repeats(t, "TestAWrongFixOnlyMovesTheBug")
 	buildsServers(t)
 	const servers, tests = "--cluster . campaign mixed --seeds 1-40 --stop-at LIN,CRASH --faults ", "test -count 200 -failfast --shrink 1h -run "
 	for _, bug := range []plantedBug{{
@@ -104,6 +106,21 @@ func enterWrittenCase(t *testing.T, old, with, faults string) {
 	})
 	edit("main.go", old, with)
 	command(t, cli.ExitViolation, "replay case.seed --explicit bug.seed")
+}
+
+// Each fix lets the run of the file pass. Only other times of the faults show that the bug is still there.
+func TestAWrongFixOnlyMovesTheBug(t *testing.T) {
+	t.Run("late sync", func(t *testing.T) {
+		enterWrittenCase(t, "syncFolder() // now", "time.AfterFunc(time.Second, syncFolder)", "power-at n1 #0 = at 1.5s for 100ms\n")
+		edit("main.go", "time.Second, syncFolder", "3*time.Millisecond, syncFolder")
+		simrun(t, cli.ExitViolation, "replay bug.seed --search 10", ": moved")
+	})
+	t.Run("late cleanup", func(t *testing.T) {
+		enterWrittenCase(t, "// cleanup", `time.AfterFunc(100*tick, func() { os.Remove("value") })`,
+			"crash-at n1 #0 = at 1.5s for 100ms\ncrash-at n1 #1 = at 2.85s for 100ms\n")
+		edit("main.go", "100*tick", "400*tick")
+		simrun(t, cli.ExitViolation, "replay bug.seed --search 10", ": moved")
+	})
 }
 
 func TestASlowerStartHidesNoBugOfARestart(t *testing.T) {

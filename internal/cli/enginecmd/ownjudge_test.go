@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
@@ -164,8 +165,10 @@ func TestFindingOfAChangedClientIsOnlyGone(t *testing.T) {
 	useJudge("times")
 	command(t, cli.ExitPass, night+"2")
 	simrun(t, cli.ExitPass, "report store own-judge", "proves no fix, because this changed too: the client's program")
-	edit("main.go", "value[2:]", "value")
-	useJudge("get")
-	command(t, cli.ExitPass, night+"3")
-	simrun(t, cli.ExitPass, "report store own-judge", "Fixed since night 3")
+	if testlevel.WithRepeats() {
+		edit("main.go", "value[2:]", "value")
+		useJudge("get")
+		command(t, cli.ExitPass, night+"3")
+		simrun(t, cli.ExitPass, "report store own-judge", "Fixed since night 3")
+	}
 }

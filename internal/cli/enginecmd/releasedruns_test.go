@@ -15,6 +15,7 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/cli/document"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/store"
 )
 
@@ -230,8 +231,11 @@ func TestAnotherFailureOfAnOldTestIsNeitherItsBugNorAFix(t *testing.T) {
 func TestReleasedKnownListsStayGreen(t *testing.T) {
 	buildsServers(t)
 	t.Chdir("testdata/greenlists")
-	for _, release := range []string{"7ad81bb7", "57fe1b96", "a7cda2a8"} {
-		for _, bug := range []string{"no-sync", "ignores-errors", "unsynced-header"} {
+	for i, release := range []string{"7ad81bb7", "57fe1b96", "a7cda2a8"} {
+		for j, bug := range []string{"no-sync", "ignores-errors", "unsynced-header"} {
+			if i != j && !testlevel.WithRepeats() {
+				continue
+			}
 			simrun(t, cli.ExitPass, "replay "+release+"/"+bug+".seed --known "+bug+".toml", "known, not counted: ")
 		}
 	}

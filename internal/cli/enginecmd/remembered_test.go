@@ -18,6 +18,7 @@ func TestSeedFilesRememberFlags(t *testing.T) {
 	buildsServers(t)
 	t.Chdir(t.TempDir())
 	command(t, cli.ExitPass, "init cluster")
+	shortenRuns()
 	edit("cluster.toml", "-data=/data", `-data=${setting folder}", "${before v1.0.0 -unknown}`)
 	edit("cluster.toml", "[settings]", "[settings]\nfolder = { values = ['/data'] }")
 	const flags = "--disk-model ext4 --server-dir sim --setting folder=/nowhere"

@@ -15,6 +15,7 @@ var shareLine = regexp.MustCompile(`# similar runs that fail: .*\n`)
 
 func TestStoreMeasuresAFix(t *testing.T) {
 	enterProject(t)
+	shortenRuns()
 	edit(serverFile, syncs, syncsNot)
 	const night = "--cluster . --faults power campaign mixed --store store --night "
 	simrun(t, cli.ExitViolation, night+"1 --seeds 1-20 --stop-at LIN")

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 func enterChannels(t *testing.T) {
@@ -26,7 +27,7 @@ func smallCaseOf(t *testing.T, flags string) string {
 
 func TestAYieldLosesAnUpdate(t *testing.T) {
 	enterChannels(t)
-	for _, flags := range []string{"-run Sum", "-run Sum -race"} {
+	for _, flags := range either(testlevel.WithRepeats(), []string{"-run Sum", "-run Sum -race"}, []string{"-run Sum"}) {
 		file := smallCaseOf(t, flags)
 		if text := textOf(file); !strings.Contains(text, " = yield ") {
 			t.Fatal(text)
@@ -64,7 +65,8 @@ func TestFlagsWithThePrefixOfTools(t *testing.T) {
 
 func TestEachModuleGetsDelays(t *testing.T) {
 	buildsServers(t)
-	for _, module := range []string{"counter", "database/counter"} {
+	// A path that begins like one of the standard library needs a runtime of its own.
+	for _, module := range either(testlevel.WithRepeats(), []string{"counter", "database/counter"}, []string{"counter"}) {
 		enterModule(t, map[string]string{
 			"go.work": "go 1.26\nuse .\nuse ./counter\n", "counter/go.mod": "module " + module + "\ngo 1.26\n",
 			"counter/a.go": `package counter

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -78,12 +79,28 @@ func (c gridCell) exists() bool {
 	return true
 }
 
-// A known entry covers its failure, and no other.
-func TestGridOfFailingTests(t *testing.T) {
+func enterGrid(t *testing.T) {
 	buildsServers(t)
-	text := string(must(os.ReadFile("testdata/grid/grid_test.go")))
+	text := textOf("testdata/grid/grid_test.go")
 	enterModule(t, map[string]string{"grid_test.go": text, "second/grid_test.go": text})
 	compileOnce(t)
+}
+
+// This row of the grid has each failure after a known panic, which makes the program start again.
+func TestAKnownEntryHidesNoKindOfFailure(t *testing.T) {
+	enterGrid(t)
+	c := gridCell{mode: gridMode{layout: "tests"}}
+	c.known = gridFailures[slices.IndexFunc(gridFailures, func(f gridFailure) bool { return f.name == "panic" })]
+	list := c.learnEntry(t)
+	for _, c.other = range gridFailures {
+		c.check(t, list)
+	}
+}
+
+// A known entry covers its failure, and no other.
+func TestGridOfFailingTests(t *testing.T) {
+	testlevel.Repeats(t, "TestAKnownEntryHidesNoKindOfFailure")
+	enterGrid(t)
 	const sampleOdds = 53 // a prime, so that the sample has each mode, failure and slot
 	odds, cells, tried := testlevel.Size(sampleOdds, 1), 0, 0
 	for _, mode := range gridModes {

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/dev/testlevel"
 )
 
 func enterOrder(t *testing.T) {
@@ -73,6 +74,9 @@ func TestSpecsOfGinkgoAreSubtests(t *testing.T) {
 	timing := textOf("testdata/ginkgo/timing_test.go")
 	for module, version := range map[string]string{v1: "v1.16.5", v2: "v2.32.0"} {
 		t.Run(version, func(t *testing.T) {
+			if module == v1 {
+				testlevel.Repeats(t, "TestSpecsOfGinkgoAreSubtests")
+			}
 			enterModule(t, map[string]string{
 				"a_test.go": strings.Replace(source, v2, module, 1), "timing_test.go": strings.Replace(timing, v2, module, 1),
 			})
@@ -84,6 +88,9 @@ func TestSpecsOfGinkgoAreSubtests(t *testing.T) {
 			}
 			compileOnce(t)
 			checkSpecs(t)
+			for _, variant := range either(testlevel.WithRepeats(), []string{"append", "panic", "beside", "hang"}, []string{"append", "hang"}) {
+				checkKnownSpec(t, variant)
+			}
 			checkHiddenSpecs(t)
 			simrun(t, cli.ExitPass, "test --allow-timing -count 5 --env VARIANT=sleep", "timing_test.go:17")
 			if module == v2 {
@@ -108,19 +115,25 @@ func checkSpecs(t *testing.T) {
 	simrun(t, cli.ExitInconclusive, test+"none -run /missing")
 	simrun(t, cli.ExitViolation, test+"setup", "wrong: setup")
 	simrun(t, cli.ExitViolation, test+"hang", "(the test) waits to receive from a channel of bool in mine.awaitLeader")
-	for variant, spec := range map[string]string{"append": "appends", "panic": "commits", "beside": "commits", "hang": "commits"} {
-		writeKnown()
-		out := simrun(t, cli.ExitViolation, test+variant, "TestSuite/a_log_"+spec)
-		writeKnown(regexp.MustCompile(`finding = .*`).FindString(out))
-		simrun(t, cli.ExitPass, test+variant)
-		simrun(t, cli.ExitViolation, test+variant+",twin", "TestSuite/a_log_commits#01")
-		simrun(t, cli.ExitViolation, test+variant+",after", "TestSuite: t.Fail()")
-	}
 	if got := actionsOf(t, cli.ExitViolation, "--shrink 0 --env VARIANT=append"); !slices.Contains(got, "fail TestSuite/a_log_appends_one") {
 		t.Errorf("the events are %q", got)
 	}
 	checkOrder(t, "--env VARIANT=append", `mine\.lookUp`)
 	checkOrder(t, "--env VARIANT=panic", `mine\.lookUp`)
+}
+
+// checkKnownSpec checks that the entry for a failing spec covers neither its twin nor the rest of the suite.
+func checkKnownSpec(t *testing.T, variant string) {
+	test, spec := "test --shrink 0 --known known.toml --env VARIANT="+variant, "commits"
+	if variant == "append" {
+		spec = "appends"
+	}
+	writeKnown()
+	out := simrun(t, cli.ExitViolation, test, "TestSuite/a_log_"+spec)
+	writeKnown(regexp.MustCompile(`finding = .*`).FindString(out))
+	simrun(t, cli.ExitPass, test)
+	simrun(t, cli.ExitViolation, test+",twin", "TestSuite/a_log_commits#01")
+	simrun(t, cli.ExitViolation, test+",after", "TestSuite: t.Fail()")
 }
 
 // withKnown lists the first failure of a variant of the suite as known, and returns its command.

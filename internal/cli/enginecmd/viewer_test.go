@@ -8,10 +8,12 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/dev/browsertest"
+	"raftsim/internal/dev/testlevel"
 )
 
 // TestFileOfAPageConfirmsAFix saves the starter's missing sync in a browser, from the page of the campaign's file and from that of its seed.
 func TestFileOfAPageConfirmsAFix(t *testing.T) {
+	testlevel.Repeats(t, "TestLaterViolationIsHandedOn")
 	buildsServers(t)
 	c := browsertest.New(t)
 	t.Chdir(t.TempDir())
