@@ -95,7 +95,7 @@ func TestRequirementsChooseTheirHunts(t *testing.T) {
 
 func TestWrongHeadersAreRefused(t *testing.T) {
 	for header, want := range map[string]string{
-		"title: a bug":                  "either violates: or test:",
+		"title: a bug":                  `either "violates:" or "test:"`,
 		"title: a bug\nviolates: ES, X": `:2: unknown property "X"`,
 		"violates: ES/two-vote-in-term": `did you mean "ES/two-votes-in-term"?`,
 		"test: TestProfiles":            "must be go test ./PACKAGE -run TestNAME",
