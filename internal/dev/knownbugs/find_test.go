@@ -13,6 +13,7 @@ import (
 // The judge rejects every run, so only the sign makes the small case keep a kill.
 func TestFindReplacesAPreparedCase(t *testing.T) {
 	testlevel.Costly(t, "builds programs")
+	testlevel.Repeats(t, "TestFromCampaignsToThePage")
 	const name, list = "examples/log/findings/X.seed", listedDefect + `cases = { "findings/X.seed" = "prepared" }
 [[defect.sign]]
 rule = "LIN/own-judge"

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
@@ -101,7 +102,11 @@ func TestTheOthersMustServeWithoutAMinority(t *testing.T) {
 	const broken = "LIVE/no-failover"
 	folder := copyOfClassic(t)
 	for variant, want := range map[string]string{"": "", "joins-late": "", "all-servers": broken, "all-votes": broken, "gives-up-later": broken} {
-		for _, change := range []func(*clusterfile.Role){nil, withoutLeads} {
+		changes := []func(*clusterfile.Role){nil}
+		if variant == "all-votes" || testlevel.WithRepeats() {
+			changes = append(changes, withoutLeads)
+		}
+		for _, change := range changes {
 			server := variantOfClassic(t, folder, variant, change)
 			for _, c := range casesOf(server, "minority", 1) {
 				r := must(server.run(c, scenarios.RunOptions{Record: true, NoRemarks: true}))

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"raftsim/internal/check/names"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
@@ -35,7 +36,11 @@ func withCauses(server *subject, c *scenarios.Case) *scenarios.Result {
 
 func TestSearchFindsRacesAndTheirCasesRepeat(t *testing.T) {
 	enterRoot(t)
-	for _, bug := range []string{"races/office", "races/close", "lab/snapindex", "lab/start"} {
+	bugs := []string{"races/close"}
+	if testlevel.WithRepeats() {
+		bugs = append(bugs, "races/office", "lab/snapindex", "lab/start")
+	}
+	for _, bug := range bugs {
 		t.Run(bug, func(t *testing.T) {
 			server := openBug(t, bug)
 			drawn, hit := firstRace(t, server)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/programs"
@@ -33,13 +34,17 @@ func casesOf(s *subject, profile string, count int) (all []*scenarios.Case) {
 
 func TestEachSetupShowsItsMistake(t *testing.T) {
 	enterRoot(t)
-	for _, c := range []struct{ bug, correct, profile, setup, event string }{
+	mistakes := []struct{ bug, correct, profile, setup, event string }{
 		{"classic/localread", "classic/none", "old-leader", "ask-old-leader", "gets the packets of the other servers only later"},
-		{"reported/leaseread", "leases/none", "old-leader", "ask-old-leader", "gets nothing from the leader"},
 		{"classic/oldterm", "classic/none", "winners", "elect", "is chosen to win"},
 		{"reported/selfcount", "classic/none", "winners", "take-holders", "has its response while the value"},
 		{"classic/oldsnap", "classic/none", "winners", "take-holders", "no longer has a synced copy of a value that a client has seen"},
-	} {
+		{"reported/leaseread", "leases/none", "old-leader", "ask-old-leader", "gets nothing from the leader"},
+	}
+	if !testlevel.WithRepeats() {
+		mistakes = mistakes[:3] // one for each setup
+	}
+	for _, c := range mistakes {
 		t.Run(c.bug, func(t *testing.T) {
 			server := openBug(t, c.bug)
 			for _, drawn := range casesOf(server, c.profile, 40) {
@@ -96,9 +101,13 @@ func classicWith(t *testing.T, bug string, change func(*clusterfile.File)) *subj
 
 func TestSetupsObeyMaxDown(t *testing.T) {
 	enterRoot(t)
+	seeds := 4
+	if testlevel.WithRepeats() {
+		seeds = 12
+	}
 	for limit, want := range map[int64]int{0: 2, 1: 1} {
 		server, most := classicWith(t, "selfcount", func(f *clusterfile.File) { f.MaxDown = limit }), 0
-		for _, c := range casesOf(server, "winners", 12) {
+		for _, c := range casesOf(server, "winners", seeds) {
 			down := map[string]bool{}
 			for _, e := range must(server.runRecorded(c)).record.Events {
 				if e.Kind == kind.Ended {
@@ -120,7 +129,11 @@ func TestSetupsSpareServers(t *testing.T) {
 	server := classicWith(t, noBug, func(f *clusterfile.File) {
 		f.Servers[0].Except = []string{"power", "kill", "sigterm", "pause", "suspend", "clock", "slow-disk"}
 	})
-	for _, c := range slices.Concat(casesOf(server, "winners", 6), casesOf(server, "old-leader", 6)) {
+	seeds := 2
+	if testlevel.WithRepeats() {
+		seeds = 6
+	}
+	for _, c := range slices.Concat(casesOf(server, "winners", seeds), casesOf(server, "old-leader", seeds)) {
 		r, faults := must(server.runRecorded(c)), must(server.run(c, scenarios.RunOptions{})).result.Evidence.Faults
 		isHit := func(e record.Event) bool {
 			return e.Kind == kind.Paused || e.Str("how") == "power" || e.Str("how") == "crash"
@@ -144,6 +157,7 @@ func TestPassNamesTheSetupsThatItCouldNotTry(t *testing.T) {
 
 // The classic server takes a snapshot after ten entries.
 func TestBurstIsShortIfFewWritesGiveManySnapshots(t *testing.T) {
+	testlevel.Repeats(t, "TestALongHistoryIsFoundAndShrunk")
 	enterRoot(t)
 	server := openBug(t, "classic/none")
 	r := must(server.run(casesOf(server, "long-history", 1)[0], scenarios.RunOptions{Record: true})).result

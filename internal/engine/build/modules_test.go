@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"raftsim/internal/dev/testlevel"
 )
 
 // serveModules lets the go command see only these modules. The key is MODULE@VERSION, and the value has the files.
@@ -51,9 +53,11 @@ func TestGodebugOfAReleaseIsThatOfItsCheckout(t *testing.T) {
 		}
 	}
 	releases := map[string]map[string]string{
-		module + "@v1.0.0": release("go 1.21", ""),
 		module + "@v1.1.0": release("go 1.24\ngodebug (\ndefault=go1.22\npanicnil=1\nhttp2server=0\n)", "//go:debug http2server=1"),
-		module + "@v1.2.0": release("go 1.26", ""),
+	}
+	if testlevel.WithRepeats() {
+		releases[module+"@v1.0.0"] = release("go 1.21", "")
+		releases[module+"@v1.2.0"] = release("go 1.26", "")
 	}
 	serveModules(t, releases)
 	for name, files := range releases {

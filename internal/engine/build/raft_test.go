@@ -66,17 +66,21 @@ func TestHooksKeepNamesAndVersionsInEachLayout(t *testing.T) {
 	for name, c := range map[string]struct {
 		source   Source
 		commands []string
+		isRepeat bool
 	}{
 		"downloaded":      {},
 		"vendor":          {commands: []string{"mod vendor"}},
-		"workspace":       {commands: []string{"work init ."}},
-		"replaced":        {commands: []string{"mod edit -replace " + forkPath + "=" + forkPath + "@v1.1.0", "mod tidy"}},
-		"version":         {source: Source{Version: "v1.1.0"}},
+		"workspace":       {commands: []string{"work init ."}, isRepeat: true},
+		"replaced":        {commands: []string{"mod edit -replace " + forkPath + "=" + forkPath + "@v1.1.0", "mod tidy"}, isRepeat: true},
+		"version":         {source: Source{Version: "v1.1.0"}, isRepeat: true},
 		"checkout":        {source: Source{Checkout: checkout}},
-		"debug":           {source: Source{Debug: true}},
+		"debug":           {source: Source{Debug: true}, isRepeat: true},
 		"cover":           {source: Source{Cover: true}},
-		"cover in vendor": {source: Source{Cover: true}, commands: []string{"mod vendor"}},
+		"cover in vendor": {source: Source{Cover: true}, commands: []string{"mod vendor"}, isRepeat: true},
 	} {
+		if c.isRepeat && !testlevel.WithRepeats() {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			s := c.source
 			s.Module, s.Dir = forkPath, moduleThatUses(t, forkPath, "raft.NewRaft()", append([]string{getFork}, c.commands...)...)

@@ -36,6 +36,7 @@ func f() { var fileDescriptor = "no" }`, zipped.Bytes())
 // The go command leaves the folder of that module out of ./..., so no other check sees it.
 func TestProgramsPassVet(t *testing.T) {
 	testlevel.Costly(t, "builds grpc-go")
+	testlevel.Repeats(t, "TestRepliesOfGRPC") // it compiles and runs the client; vet needs a second build of grpc-go
 	dir, err := build.WriteModule(Source())
 	if err != nil {
 		t.Fatal(err)
