@@ -135,6 +135,9 @@ func TestReleasedCasesOfServersKeepTheirFindingsButNotTheirCounts(t *testing.T) 
 		}
 	}
 
+	simrun(t, cli.ExitViolation, "replay a7cda2a8/lost.seed", "today its seed chooses others")
+	simrun(t, cli.ExitPass, "export 6f751d4e/small.seed --go", "after a fix the test counts as skipped")
+
 	// Each of these commands gives an older case a count of today's similar runs.
 	const older = "6f751d4e/small.seed"
 	must(0, os.WriteFile("measured.seed", []byte(textOf(older)), 0o644))

@@ -497,8 +497,13 @@ func (a *app) writeReplayFigures(w io.Writer, file *scenarios.SeedFile, r *campa
 		fmt.Fprintln(w, "  the digest is the one recorded: this is the same run")
 	case !r.Unstated && !diverged && file.Expect.Digest != 0: // 0 is from the middle of a run
 		why := "the code or the file has changed since"
-		if other := a.OtherArchitecture(file); other != "" {
+		switch other := a.OtherArchitecture(file); {
+		case file.Case.IsOlder() && file.Case.Base.Noisy:
+			why = "an older search has chosen its random faults, and today its seed chooses others"
+		case other != "":
 			why = "the file is from " + other + ", and each architecture has its own digests"
+		case file.Case.IsOlder():
+			why = "the file is from an older raftsim"
 		}
 		layout.Wrap(w, "  ", "    ", fmt.Sprintf("the digest recorded was %s: %s", scenarios.FormatDigest(file.Expect.Digest), why))
 	}

@@ -258,8 +258,11 @@ func (a *app) exportTest(cmd *cobra.Command, path string, f *exportFlags) (func(
 		return nil, err
 	}
 	if file.Expect.Verdict == scenarios.Violation && file.Expect.Similar.Failed < 2 && shrink.Reseeds(a.Catalogue(), file.Case.Scenario) {
-		a.Note(path + ": the file records too few similar runs that fail, so after a change the test can pass by luck. " +
-			"While the bug is there, shrink the file or replay it with --measure, and export it again.")
+		why := "the file records too few similar runs that fail, so after a change the test can pass by luck"
+		if file.Expect.OlderSimilar.Runs > 0 {
+			why = "an older search has counted the similar runs of the file, so after a fix the test counts as skipped"
+		}
+		a.Note(path + ": " + why + ". While the bug is there, shrink the file or replay it with --measure, and export it again.")
 	}
 	if f.catalog == "" && a.Call().GoScenarios != nil {
 		if f.scenarios, f.imports, err = a.Call().GoScenarios(filepath.Dir(f.out)); err != nil {

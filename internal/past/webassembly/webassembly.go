@@ -7,7 +7,7 @@ const Application = "hosted"
 
 // Problem says why such a seed file does not run, and names the step of the upgrade.
 const Problem = "the file is for a WebAssembly program, which raftsim no longer runs, so the finding may still be there: " +
-	"write a cluster.toml for the program, and search again (docs/start/upgrading.md#from-2ea5a254-2027-01-09)"
+	"write a cluster.toml for the program, and search again, with a new store if you have one (docs/start/upgrading.md#from-2ea5a254-2027-01-09)"
 
 // SeedFile is the error of a parser that gets such a file. It has what the parser could read without the engine.
 type SeedFile struct {
