@@ -42,7 +42,7 @@ func (c *Case) versionKeys() versions.Keys {
 		return versions.Keys{Lines: c.Overrides}
 	}
 	r := &c.Options.Run
-	return versions.Keys{Version: r.Behaviour, Runtime: r.Runtime, Revision: r.Revision, Lines: c.Overrides}
+	return versions.Keys{Version: r.Behaviour, Runtime: r.Runtime, Revision: r.Revision, Lines: c.Overrides, IsRandom: c.Base.Noisy}
 }
 
 // translate gives a parsed case the options and lines that its versions imply. A key in the file has priority.

@@ -128,7 +128,7 @@ func recheck(t testing.TB, search shrink.Config, f *scenarios.SeedFile, l limit)
 		t.Logf("passes now (%v)", now)
 	case err != nil && decides:
 		t.Errorf("too little time is left for %d similar runs (%v): raise -timeout", needed, now)
-	case decides:
+	case decides, len(now.Idle) > 0 && f.Expect.OlderSimilar.Failed > 0:
 		t.Errorf(cannotTell, now)
 	default:
 		t.Cleanup(func() { t.Skipf(cannotTell, now) }) // the caller may have further files

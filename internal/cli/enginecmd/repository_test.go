@@ -156,6 +156,9 @@ func TestExportedTest(t *testing.T) {
 	must(0, os.WriteFile("idle.seed", []byte(idle), 0o644))
 	command(t, cli.ExitPass, "export idle.seed --go -o sim/idle_test.go")
 	edit("sim/idle_test.go", "func Test", "func TestIdle")
+	must(0, os.WriteFile("older.seed", []byte(strings.Replace(idle, "behaviour = 10", "behaviour = 9", 1)), 0o644))
+	command(t, cli.ExitPass, "export older.seed --go -o sim/older_test.go")
+	edit("sim/older_test.go", "func Test", "func TestEarlierIdle")
 	command(t, cli.ExitPass, "--server-arg=-cache=false export lost.seed --go -o sim/lost_test.go")
 	if text := string(must(os.ReadFile("sim/lost_test.go"))); !strings.Contains(text, `"../cluster.toml", "--server-arg=-cache=false")`) {
 		t.Error(text)
@@ -177,12 +180,13 @@ func TestExportedTest(t *testing.T) {
 	edit(serverFile, syncsNot, syncs)
 	out := tool(t, false, test...)
 	// Only a file with a share of this architecture and search, and whose faults strike, can tell.
-	for _, want := range []string{"passes now (before: 5 of ", "--- PASS: TestMixed", "--- PASS: TestCorpus/kept", "--- SKIP: TestOld", "--- SKIP: TestARM", "--- FAIL: TestIdle"} {
+	for _, want := range []string{"passes now (before: 5 of ", "--- PASS: TestMixed", "--- PASS: TestCorpus/kept", "--- SKIP: TestOld", "--- SKIP: TestARM", "--- FAIL: TestIdle", "--- FAIL: TestEarlierIdle"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("want %q:\n%s", want, out)
 		}
 	}
 	must(0, os.Remove("sim/idle_test.go"))
+	must(0, os.Remove("sim/older_test.go"))
 	simrun(t, cli.ExitInconclusive, "replay arm.seed --search 10", "cannot tell (before: not measured")
 	must(0, os.Remove("sim/arm_test.go"))
 	edit(serverFile, syncs, syncsNot)

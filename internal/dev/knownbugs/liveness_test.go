@@ -220,6 +220,13 @@ func TestReplicasMustCatchUp(t *testing.T) {
 	}
 }
 
+func TestFinalReadsAtOnceWaitForNoReplica(t *testing.T) {
+	server := variantOfClassic(t, copyOfClassic(t), "cured-by-a-read", nil)
+	if got := signaturesOf(runNewest(t, server, 3, "2s", "inspections = yes\ncrash-at n3 #0 = at 1s for 5s\nformed = yes\nread-at-once = yes")); got != "" {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestReplicasWithoutALeaderMayLag(t *testing.T) {
 	server := variantOfClassic(t, copyOfClassic(t), "stuck", func(r *clusterfile.Role) { r.LeadsLog, r.NoLeader = "", true })
 	if got := signaturesOf(runNewest(t, server, 3, "2s", "inspections = yes\ncrash-at n3 #0 = at 1s for 5s\nformed = yes")); got != "" {

@@ -12,6 +12,7 @@ import (
 type Keys struct {
 	Version, Runtime, Revision int               // the options run.behaviour, run.runtime and run.revision
 	Lines                      []sim.Disturbance // the overrides
+	IsRandom                   bool              // its seed chooses further faults
 }
 
 // Implied returns the keys of a file that names only its version.
@@ -33,15 +34,31 @@ func (k Keys) FixedClock() bool {
 // OuterGodebug returns run.outer_godebug for a file without that key.
 func (k Keys) OuterGodebug() bool { return k.keepsRun() && k.Revision == 0 }
 
-// Translated returns the lines with which the case keeps its run. In the first search, the line "sweep" did not tell kinds of files
-// apart. So the faults of such a case name the places of a run without that line.
+// Translated returns the lines with which a case that lists its faults keeps its run.
 func (k Keys) Translated() []sim.Disturbance {
-	const firstWithFiles = 2
-	hasFirstSearch := k.Version == 0 && k.Revision == 0 && k.valueOf(purposeSearch) < firstWithFiles
-	if !k.keepsRun() || !hasFirstSearch {
+	const firstWithFiles, firstWithWaits = 2, 10
+	if !k.keepsRun() || k.IsRandom || k.Version >= firstWithWaits {
 		return k.Lines
 	}
-	return slices.DeleteFunc(slices.Clone(k.Lines), func(d sim.Disturbance) bool { return d.Key.Purpose() == seedflags.PurposeSweep })
+	lines := slices.Clone(k.Lines)
+	// In the first search, the line "sweep" did not tell kinds of files apart. So its faults name the places of a run without that line.
+	if k.Version == 0 && k.Revision == 0 && k.valueOf(purposeSearch) < firstWithFiles {
+		lines = slices.DeleteFunc(lines, func(d sim.Disturbance) bool { return d.Key.Purpose() == seedflags.PurposeSweep })
+	}
+	addIf := func(isNeeded bool, p sim.Purpose) {
+		key := sim.MakeKey(p, sim.Subject{})
+		if isNeeded && !slices.ContainsFunc(lines, func(d sim.Disturbance) bool { return d.Key == key }) {
+			lines = append(lines, sim.Disturbance{Key: key, Value: sim.Value{N: 1}})
+			sim.SortDisturbances(lines)
+		}
+	}
+	addIf(k.valueOf(seedflags.PurposeInspections) != 0, seedflags.PurposeReadAtOnce)
+	addIf(slices.ContainsFunc(lines, isBurst), seedflags.PurposeUnlimitedBulk)
+	return lines
+}
+
+func isBurst(d sim.Disturbance) bool {
+	return d.Key.Purpose() == seedflags.PurposeBulk && d.Value.N > 0 && d.Value.For == 0
 }
 
 func (k Keys) valueOf(p sim.Purpose) int64 {

@@ -38,3 +38,27 @@ func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
 		}
 	}
 }
+
+func TestOlderLinesKeepTheirReadsAndBursts(t *testing.T) {
+	inspections, burst, trickle := lineOf(seedflags.PurposeInspections, 1), lineOf(seedflags.PurposeBulk, 9000), lineOf(seedflags.PurposeBulk, 40)
+	trickle.Value.For = 1
+	readAtOnce, unlimited := lineOf(seedflags.PurposeReadAtOnce, 1), lineOf(seedflags.PurposeUnlimitedBulk, 1)
+	type lines = []sim.Disturbance
+	for _, c := range []struct {
+		version     int
+		isRandom    bool
+		given, want lines
+	}{
+		{version: 9, given: lines{inspections, burst}, want: lines{inspections, burst, readAtOnce, unlimited}},
+		{version: 9, given: lines{burst, unlimited}, want: lines{burst, unlimited}},
+		{version: 9, given: lines{trickle}, want: lines{trickle}},
+		{version: 9, isRandom: true, given: lines{inspections}, want: lines{inspections}},
+		{version: 10, given: lines{inspections, burst}, want: lines{inspections, burst}},
+	} {
+		k := Implied(c.version)
+		k.Lines, k.IsRandom = c.given, c.isRandom
+		if got := k.Translated(); !slices.Equal(got, c.want) {
+			t.Errorf("%+v becomes %v, want %v", k, got, c.want)
+		}
+	}
+}

@@ -11,5 +11,11 @@ const (
 	PurposeWindowWaited = 104
 )
 
-// PurposeSweep is that of the line "sweep", which package internal/past/versions must know.
-const PurposeSweep = 108
+// These are the purposes of the lines that package internal/past/versions must know.
+const (
+	PurposeInspections   = 98
+	PurposeSweep         = 108
+	PurposeBulk          = 164
+	PurposeReadAtOnce    = 230
+	PurposeUnlimitedBulk = 231
+)

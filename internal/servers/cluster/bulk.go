@@ -24,7 +24,7 @@ type bulkMachines struct {
 
 func (w *world) bulkConfig() bulk.Config {
 	keys := nemesis.WithKeysOf(w.file, w.config.Overrides)
-	w.bulk.budget.isLifted = keys.AsksForBulkWrites()
+	w.bulk.budget.isLifted = keys.AsksForBulkWrites() || w.switches.UnlimitedBulk
 	return bulk.Config{
 		IsWanted: keys.AsksForBulkWrites(), IsOff: keys.BulkWrites() == 0, Bytes: int(keys.Snapshots.BulkBytes),
 		Reached:     func(stage bulk.Stage) { w.queue(w.nemesis.BulkReached(stage)) },

@@ -3,7 +3,7 @@ package cluster
 // This file bounds the work of a run with bulk writes.
 //
 // A server can get slower with each write, so a number of writes does not bound the work of a run. Its cost does. From the first burst
-// on, a run has three limits, unless its case has the key bulk_writes:
+// on, a run has three limits, unless its case has the key bulk_writes or the line unlimited-bulk:
 //
 //  1. All bursts together have one allowance. When it is used up, the burst ends, and the run goes on. The evidence names that.
 //  2. The final reads of the bulk writes have another one. The evidence names the reads that were left out.
@@ -28,7 +28,7 @@ const (
 
 // bulkBudget has the costs from which the limits count. Each is 0 until that point.
 type bulkBudget struct {
-	isLifted bool          // the case has the key bulk_writes
+	isLifted bool          // the case has no limits
 	worked   time.Duration // the virtual time that all programs have worked in their turns
 	writes   int64         // of the longest line, or clusterfile.UsualBulkWrites
 

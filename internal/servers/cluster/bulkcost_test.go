@@ -70,9 +70,11 @@ func TestEndlessWorkAfterABurstHasNoVerdict(t *testing.T) {
 func TestTheKeyLiftsTheLimits(t *testing.T) {
 	const writes = 240 // the limits would allow about 70 writes, and as many reads
 	s := compactor(t, keyRequests, "-quirk=slow", "-costly-reads")
-	r := playLimited(t, s, fmt.Sprintf("bulk #0 = at 100ms %d writes", writes), fmt.Sprint("key-bulk-writes = ", writes))
-	r.ends(t, "", "")
-	if got := r.Evidence.Snapshots; got.BulkWrites < writes || got.BulkRead < writes/2 || len(r.Evidence.Unfelt) > 0 {
-		t.Errorf("got %+v, and %v", got, r.Evidence.Unfelt)
+	for _, line := range []string{fmt.Sprint("key-bulk-writes = ", writes), "unlimited-bulk = yes"} {
+		r := playLimited(t, s, fmt.Sprintf("bulk #0 = at 100ms %d writes", writes), line)
+		r.ends(t, "", "")
+		if got := r.Evidence.Snapshots; got.BulkWrites < writes || got.BulkRead < writes/2 || len(r.Evidence.Unfelt) > 0 {
+			t.Errorf("%s: got %+v, and %v", line, got, r.Evidence.Unfelt)
+		}
 	}
 }

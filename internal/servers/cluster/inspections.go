@@ -23,7 +23,7 @@ func (w *world) addInspector() *workload.Inspection {
 	w.stage.Clients = w.stage.Clients[:w.config.Plan.Clients] // so that no fault cuts it off
 	how := &workload.Inspection{Operation: r.Inspection.Operation, Every: w.file.Timeout, Life: w.lifeToInspect}
 	how.Covers = func(server sim.ProcID) bool { return w.node(workplan.Inspector).asks(w.node(server)) }
-	how.AwaitsReplicas = !w.switches.Control
+	how.AwaitsReplicas = !w.switches.Control && !w.switches.ReadsAtOnce
 	how.IsReady = w.Ready
 	how.MayLag = func(server sim.ProcID) bool { return w.node(server).rejoins || w.node(server).role.NoLeader }
 	if !w.file.LogsLeader() {

@@ -3,6 +3,7 @@ package nemesis
 import (
 	"slices"
 
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -48,7 +49,7 @@ func MixedCase(f *clusterfile.File, seed uint64) *scenarios.Case {
 func (d *Draw) caseWith(o scenarios.Options) *scenarios.Case {
 	c := &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: uint64(d.knobs)}, Overrides: d.lines()}
 	if d.file.Inspector() != nil {
-		c.Overrides = append(c.Overrides, switchLine(purposeInspections))
+		c.Overrides = append(c.Overrides, switchLine(seedflags.PurposeInspections))
 	}
 	return c
 }
@@ -80,7 +81,7 @@ func SetLike(f *clusterfile.File, c, other *scenarios.Case) {
 		switch d.Key.Purpose() {
 		case PurposeSetting:
 			c.Overrides[d.Key.Subject().Kind] = d
-		case purposeEarly, purposeInspections, purposeLaterPOSIX, purposeFrequent, PurposeSendBuffer, purposeSameID, purposeInterrupt:
+		case purposeEarly, seedflags.PurposeInspections, purposeLaterPOSIX, purposeFrequent, PurposeSendBuffer, purposeSameID, purposeInterrupt:
 			c.Overrides = append(c.Overrides, d)
 		}
 	}

@@ -21,15 +21,17 @@ type Way struct {
 // Switches has all such lines of a run.
 type Switches struct {
 	Way
-	Waits       bool          // with a noisy base, run.window counts from the time at which the cluster has formed
-	Waited      time.Duration // how long the window of a recorded run has waited for that
-	Early       bool          // the faults begin at the start
-	Places      bool          // the servers report their places
-	Inspections bool          // a further client compares the states of the servers
-	LaterPOSIX  bool          // each disk gets the model posix once its server has started
-	OlderFirst  bool          // see purposeOlderFirst
-	Control     bool          // all disks go back at the end of the window, for the self-check
-	SendBuffer  int           // see sockets.Config
+	Waits         bool          // with a noisy base, run.window counts from the time at which the cluster has formed
+	Waited        time.Duration // how long the window of a recorded run has waited for that
+	Early         bool          // the faults begin at the start
+	Places        bool          // the servers report their places
+	Inspections   bool          // a further client compares the states of the servers
+	ReadsAtOnce   bool          // the final reads do not wait for these states
+	UnlimitedBulk bool          // the work of bulk writes has no limit
+	LaterPOSIX    bool          // each disk gets the model posix once its server has started
+	OlderFirst    bool          // see purposeOlderFirst
+	Control       bool          // all disks go back at the end of the window, for the self-check
+	SendBuffer    int           // see sockets.Config
 
 	fates    *sim.Fates
 	frequent *bool // nil until a process needs it
@@ -67,9 +69,12 @@ func (n *Nemesis) ReadSwitches() Switches {
 	}
 	s.Waits = s.ask(seedflags.PurposeWindowWaits)
 	s.Early = s.ask(purposeEarly)
-	s.Inspections = n.file.Inspector() != nil && s.ask(purposeInspections)
+	s.Inspections = n.file.Inspector() != nil && s.ask(seedflags.PurposeInspections)
 	s.LaterPOSIX = n.file.LaterPOSIX && s.ask(purposeLaterPOSIX)
-	s.OlderFirst = n.isListed(keyOf(purposeOlderFirst)) && s.ask(purposeOlderFirst)
+	isSet := func(p sim.Purpose) bool { return n.isListed(keyOf(p)) && s.ask(p) }
+	s.OlderFirst = isSet(purposeOlderFirst)
+	s.ReadsAtOnce = isSet(seedflags.PurposeReadAtOnce)
+	s.UnlimitedBulk = isSet(seedflags.PurposeUnlimitedBulk)
 	s.Control = s.ask(purposeControl)
 	s.SendBuffer = int(n.ask(keyOf(PurposeSendBuffer)).N)
 
@@ -105,7 +110,9 @@ func switchSpecs() []sim.Spec {
 		}
 	}
 	all := []sim.Spec{
-		flag(purposeInspections, "inspections", sim.ClassSetting, "the client c31 compares the states of the servers"),
+		flag(seedflags.PurposeInspections, "inspections", sim.ClassSetting, "the client c31 compares the states of the servers"),
+		flag(seedflags.PurposeReadAtOnce, "read-at-once", sim.ClassSetting, "the final reads do not wait until the replicas have caught up"),
+		flag(seedflags.PurposeUnlimitedBulk, "unlimited-bulk", sim.ClassSetting, "the work of the bulk writes has no limit"),
 		flag(purposeWide, "wide", sim.ClassTiming, "the seed chooses most operations"),
 		flag(seedflags.PurposeSweep, "sweep", sim.ClassTiming, "the seed aims at disk calls"),
 		flag(purposeLaterPOSIX, "later-posix", sim.ClassSetting, "the disks have the model posix after the start"),
