@@ -28,7 +28,10 @@ func TestAListedStackCoversOnlyTheClosestPath(t *testing.T) {
 		{"a.write < a.main.func1", "", false},
 		{"a.flush < " + listed, "", false},
 	} {
-		if got := len(newCallers([]string{listed}, []string{c.seen}, Lines(c.other))) == 0; got != c.isCovered {
+		const finding = RuleMissingSync + ": the write in a.write, called by a.put"
+		e := Entry{Finding: finding, Version: Version, Callers: []string{listed}}
+		v := checker.Violation{MissingSync: checker.MissingSync{Identity: finding}, Callers: c.seen, OtherCallers: c.other}
+		if got := e.Covers(v); got != c.isCovered {
 			t.Errorf("%s, beside %q: covered is %t", c.seen, c.other, got)
 		}
 	}

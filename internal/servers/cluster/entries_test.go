@@ -66,6 +66,16 @@ func TestAnEntryCoversOnlyItsSymptomsAndCallers(t *testing.T) {
 	}
 }
 
+// The run takes only the new path, so only the code shows that the listed one is still there.
+func TestASecondPathIsNoWrapper(t *testing.T) {
+	lines := []string{"op c1 t0 = put k0 at n1 from 20ms", "op c1 t1 = get k0 at n1 from 300ms", lossOfPower}
+	then := withBugs(t, "rename batch", lines...)
+	list := strings.Join(names.EntryLines(lostRename, names.Limits{Callers: []string{"main.put < main.serve"}}), "\n")
+	if then.isCoveredBy(t, list) {
+		t.Errorf("the list has:\n%s\nbut the run has:\n%s", list, then.entries())
+	}
+}
+
 func TestAnEntryWithChecksumsCoversEachSymptom(t *testing.T) {
 	m := withBugs(t, "write", append(writesAndDeletes, lossOfPower)...).Violations[0].MissingSync
 	older := fmt.Sprintf("[[known]]\nfinding = %q\nreason = 'x'\nversion = 2\ncallers = %q", m.Identity, m.Callers)
