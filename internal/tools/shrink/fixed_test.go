@@ -19,6 +19,7 @@ func TestRuleForAFix(t *testing.T) {
 		{Comparison{Before: of(7, 20), Now: of(0, 60), Idle: make([]sim.Disturbance, 1)}, 16, CannotTell},
 		{Comparison{Before: of(7, 20), Now: of(0, 60), Other: new(Result)}, 16, CannotTell},
 		{Comparison{Before: of(7, 20), Now: of(0, 60), OtherStart: true}, 16, CannotTell},
+		{Comparison{Before: of(7, 20), Now: of(0, 60), Weaker: []string{"reads"}}, 16, CannotTell},
 		{Comparison{Before: of(7, 20), Now: of(0, 60), Unclear: 1, Undecided: 1}, 16, CannotTell},
 		{Comparison{Before: of(7, 20), Now: of(0, 99), Unclear: 1, Undecided: 1}, 16, Fixed},
 		{Comparison{Before: of(3, 3), Now: of(0, 6), Unclear: 90}, 7, CannotTell}, // there are 84 ways to choose 3 of 9 runs
