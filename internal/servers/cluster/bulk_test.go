@@ -151,7 +151,7 @@ func TestRefusedBulkWritesAreNoFix(t *testing.T) {
 }
 
 func TestASlowServerGetsFewerBulkWrites(t *testing.T) {
-	r := playFor(t, compactor(t, keyRequests, "-quirk=slow"), 2*time.Second, "bulk #0 = at 100ms 12000 writes")
+	r := playLimited(t, compactor(t, keyRequests, "-quirk=slow"), "bulk #0 = at 100ms 12000 writes")
 	r.ends(t, "", "")
 	if made := r.first(t, "", kind.Told, "have acknowledged").Int("writes"); made > 1000 || !strings.Contains(fmt.Sprint(r.Evidence.Needs), "too much work") {
 		t.Errorf("%d writes, with the needs %v", made, r.Evidence.Needs)
