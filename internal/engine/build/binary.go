@@ -62,7 +62,7 @@ func loaderFor(ctx context.Context, s Source) (*program.Executable, error) {
 	if err != nil {
 		return nil, err
 	}
-	source := Source{Dir: dir, Cgo: true, Env: []string{"GOWORK=off"}, Progress: s.Progress}
+	source := Source{Dir: dir, Cgo: true, Env: OwnEnv(), Progress: s.Progress}
 	entry := newBuilder(ctx, source, dir).loaderEntry()
 	if last := entry.Load(); last != nil && hold(last.Path, last.Zones) {
 		return last, nil

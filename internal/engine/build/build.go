@@ -159,7 +159,7 @@ func newBuilder(ctx context.Context, s Source, dir string) *builder {
 		s.Env = append(slices.Clip(s.Env), "CGO_ENABLED=1")
 	}
 	return &builder{ctx: ctx, source: s, dir: dir, program: "go", env: append([]string{
-		"GOOS=linux", "GOARCH=" + runtime.GOARCH, "GOAMD64=v1", "GOARM64=v8.0", "CGO_ENABLED=0", "GOFLAGS=" + ownFlags, "GOFIPS140=off"}, s.Env...)}
+		"GOOS=linux", "GOARCH=" + runtime.GOARCH, "GOAMD64=v1", "GOARM64=v8.0", "CGO_ENABLED=0", "GOFLAGS=" + ownFlags}, s.Env...)}
 }
 
 // run returns the standard output of the go command. Its error has what the command has said.

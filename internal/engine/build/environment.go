@@ -9,6 +9,9 @@ import (
 	"strings"
 )
 
+// OwnEnv returns the Source.Env for a program of raftsim itself, which the user's workspace and FIPS mode must not change.
+func OwnEnv() []string { return []string{"GOWORK=off", "GOFIPS140=off"} }
+
 // harmlessFlags change nothing that a program does. Program has its own -buildvcs and -trimpath.
 var harmlessFlags = []string{"a", "buildvcs", "count", "failfast", "json", "modcacherw", "p", "timeout", "trimpath", "v", "vet", "x"}
 

@@ -1,7 +1,7 @@
 package build
 
 // The go command takes the GODEBUG defaults of a program from the module in which it runs: the outer module. The makers of
-// a release run it in the release's own module. The defaults decide, for example, whether Reset leaves an old tick in a timer.
+// a release run it in the release's own module. The defaults decide, for example, which versions of TLS a server accepts.
 
 import (
 	"cmp"

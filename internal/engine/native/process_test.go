@@ -92,6 +92,14 @@ func TestSameSeedSameRun(t *testing.T) {
 	}
 }
 
+func TestARunInFIPSModeRepeats(t *testing.T) {
+	withFIPS := func(c *Config) { c.Env = []string{"GODEBUG=fips140=on"} }
+	first := trace(t, 1, withFIPS)
+	if trace(t, 1, withFIPS) != first || trace(t, 1, func(*Config) {}) == first {
+		t.Error("the run does not repeat, or the mode changes no random number")
+	}
+}
+
 // stallFirst lets goroutines stand still at the first places of the test program.
 func stallFirst(count int) func(*Place) (time.Duration, int64) {
 	return func(p *Place) (time.Duration, int64) {

@@ -32,3 +32,14 @@ func TestACompactionStandsForASnapshot(t *testing.T) {
 		t.Errorf("got %q, want %q", reports, want)
 	}
 }
+
+func TestOnlyOneNodeCanLowerItsTerm(t *testing.T) {
+	w, reports := newWorld(t, 1), new(raftReports)
+	binary, err := buildAndOpen(t.Context(), build.Source{Dir: "testdata/twogroups", RaftHooks: true})
+	check(t, err)
+	w.binary, w.n1.config.Raft = binary, reports
+	w.n1.start().finish(Exit{})
+	if want := "runs Raft.VerifyLeader\nruns Raft.setCurrentTerm with a lower term\n"; reports.String() != want {
+		t.Errorf("got %q, want %q", reports, want)
+	}
+}

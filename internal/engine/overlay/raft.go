@@ -32,7 +32,7 @@ var hashicorp = raftLibrary{
 	optional: []hook{
 		{in: "Raft.runLeader", at: `r\.\w+`, before: "simReport(SimLeads, 0)"},
 		{in: "Raft.runCandidate", with: "vote.voterID", at: `grantedVotes\+\+`, after: "simReportText(SimCountsVote, string(vote.voterID), vote.Term, 0)"},
-		{in: "Raft.setCurrentTerm", at: `r\.raftState\.setCurrentTerm\((\w+)`, before: "simSetsTerm($1)"},
+		{in: "raftState.setCurrentTerm", at: `atomic\.StoreUint64\((&r\.currentTerm, \w+)\)`, before: "simSetsTerm($1)"},
 		runs("Raft.VerifyLeader"),
 	},
 	reports: hookSet{hooks: []hook{

@@ -71,7 +71,7 @@ func (f *File) readOperator(file table) []workplan.ClientSettings {
 	operatorForm.checkWithProtocol(t)
 	role := &Role{
 		Name: keyOperator.name, Line: t.line, Requests: c, Restart: true,
-		Builds: []build.Source{{Env: []string{"GOWORK=off"}}}, NewMemberArgs: keyNewMemberArgs.read(t),
+		Builds: []build.Source{{Env: build.OwnEnv()}}, NewMemberArgs: keyNewMemberArgs.read(t),
 	}
 	if at := slices.IndexFunc(keyClients.read(file), hasRequests); at >= 0 {
 		role.Ask = slices.Compact(slices.Clone(f.Clients))[at].Ask

@@ -4,6 +4,7 @@ package defects
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -34,7 +35,7 @@ func (f *Finding) Hint() string {
 				continue
 			}
 			for _, d := range l.defects {
-				if d.canBeIn(build.ReleaseOf(used.Version)) && d.fits(f) {
+				if d.canBeIn(used.Version) && d.fits(f) {
 					return fmt.Sprintf("the cause may be your code, or the known defect %q of %s: see %s in raftsim's source",
 						d.title, l.name, l.pages+d.page)
 				}
@@ -56,6 +57,7 @@ type library struct {
 type defect struct {
 	title, page       string
 	since, fixed      string // releases
+	fixedOn           string // the day of a fix that no release has, as a pseudo-version writes it
 	rules             []string
 	text              string   // a part of the violation's mark or detail
 	logged            []string // parts of Finding.Logged
@@ -65,8 +67,14 @@ type defect struct {
 	ran, ranInOldRead string // see Finding
 }
 
-// canBeIn takes nil for an unknown release, which only a defect without limits fits.
-func (d *defect) canBeIn(r build.Release) bool {
+var dayOfCommit = regexp.MustCompile(`[-.](\d{8})\d{6}-[0-9a-f]{12}`)
+
+// canBeIn takes "" for an unknown version, which only a defect without limits fits.
+func (d *defect) canBeIn(version string) bool {
+	if day := dayOfCommit.FindStringSubmatch(version); day != nil && d.fixedOn != "" && day[1] >= d.fixedOn {
+		return false
+	}
+	r := build.ReleaseOf(version)
 	return (d.since == "" || r != nil && !r.Before(build.ReleaseOf(d.since))) && (d.fixed == "" || r.Before(build.ReleaseOf(d.fixed)))
 }
 

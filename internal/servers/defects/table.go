@@ -98,5 +98,5 @@ var ofEtcd = []defect{{
 	rules: wrongResponse, ran: "newRaft", alone: true, lostPower: true, since: "v3.2.0", fixed: "v3.6.0",
 }, {
 	title: "A single voter that restarts answers old reads", page: "#a-single-voter-that-restarts-answers-old-reads",
-	rules: wrongResponse, ran: "newRaft", alone: true, lostPower: true, since: "v3.6.0",
+	rules: wrongResponse, ran: "newRaft", alone: true, lostPower: true, since: "v3.6.0", fixedOn: "20261018",
 }}

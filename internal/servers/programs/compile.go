@@ -59,7 +59,7 @@ func (s *Set) compileSteps(ctx context.Context) (map[*clusterfile.Step]*native.B
 	f, binaries := s.File, map[*clusterfile.Step]*native.Binary{}
 	for _, step := range f.Steps {
 		var err error
-		source := build.Source{Env: []string{"GOWORK=off"}}
+		source := build.Source{Env: build.OwnEnv()}
 		switch most := slices.Max(f.ServerCounts()); {
 		case step.Client != nil:
 			source.Dir, err = s.supplies().module(step.Client)

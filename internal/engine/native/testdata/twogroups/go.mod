@@ -1,0 +1,3 @@
+module twogroups
+
+go 1.27
