@@ -7,6 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/crash/dump"
+	"raftsim/internal/crash/panicstack"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -35,6 +36,7 @@ func causeOf(f failure, pkg string) string {
 // leakedIn returns the go statements in the message of a leak checker, or "". Such a message has stacks, but not that of a
 // test. Its call, and the states and lines of the goroutines, differ between the tests that see one leak.
 func leakedIn(message string) string {
+	message = panicstack.WithoutLabels(message)
 	if strings.Contains(message, "testing.tRunner") || strings.Contains(message, "[running]") {
 		return ""
 	}

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
+	"raftsim/internal/crash/panicstack"
 	"raftsim/internal/engine/native"
 	"raftsim/sim"
 )
@@ -145,11 +146,9 @@ func (j *judge) findOutlived() {
 }
 
 func panicOf(test string, crash *logs.Panic) failure {
-	goroutine, _, _ := strings.Cut(crash.Stack, " ")
-	return failure{
-		rule: rulePanicked, test: test, text: firstLine(crash.Text), mark: crash.Mark,
-		stacks: "goroutine " + crash.Stack, goroutine: numberOf(goroutine),
-	}
+	stacks := "goroutine " + crash.Stack
+	head, _, _ := panicstack.CutHead(stacks)
+	return failure{rule: rulePanicked, test: test, text: firstLine(crash.Text), mark: crash.Mark, stacks: stacks, goroutine: head.ID}
 }
 
 // soleTest returns the current test as a list.

@@ -6,8 +6,10 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
+	"raftsim/internal/crash/panicstack"
 	"raftsim/sim"
 )
 
@@ -105,14 +107,12 @@ func (j *judge) take(l Line) {
 func (j *judge) trimTail() {
 	const longestStack, mostLines = 300, 40 * tailLines
 	switch end := len(j.tail); {
-	case !slices.ContainsFunc(j.tail[end-longestStack:], isHeadOfStack):
+	case !slices.ContainsFunc(j.tail[end-longestStack:], panicstack.IsHead):
 		j.tail = slices.Delete(j.tail, 0, end-tailLines)
 	case end >= mostLines:
 		j.tail = slices.Delete(j.tail, end/2, end-tailLines)
 	}
 }
-
-func isHeadOfStack(line string) bool { return strings.HasPrefix(line, "goroutine ") }
 
 // follow notes what a line says about the tests.
 func (j *judge) follow(l Line) {
@@ -280,7 +280,7 @@ func (j *judge) find(f failure) {
 		f.message = strings.TrimSuffix(f.text+", in "+dump.LineOfPanic(f.stacks), ", in ")
 	}
 	if f.stacks != "" && !f.isGrouped {
-		if at := slices.IndexFunc(lines, isHeadOfStack); at >= 0 {
+		if at := slices.IndexFunc(lines, panicstack.IsHead); at >= 0 {
 			lines = lines[:at]
 		}
 		f.stacks = dump.GroupStacks(f.stacks)
@@ -289,15 +289,20 @@ func (j *judge) find(f failure) {
 	v := f.violation()
 	when := cmp.Or(f.began, j.world.now())
 	v.Step, v.At = when.step, when.at
-	v.Mark = logs.Shortened(f.mark)
+	v.Mark = j.wholeMark(f, f.mark)
+	names.AddOlder(&v, j.wholeMark(f, panicstack.OtherWording(f.mark)))
 	v.Fingerprint.Calls = calls
 	v.Message = f.shown()
-	if f.rule != rulePanicked { // that mark has the function, with its package
-		v.Mark = inPackage(v.Mark, j.world.system.Package.Name)
-	}
 	if f.order == nil {
 		f.order = j.order.beforePanic(f.goroutine)
 	}
 	j.order.tell(f.order, v.Detail)
 	j.world.find(v, withoutColours(excerpt), f.stacks)
+}
+
+func (j *judge) wholeMark(f failure, mark string) string {
+	if f.rule == rulePanicked { // that mark has the function, with its package
+		return logs.Shortened(mark)
+	}
+	return inPackage(logs.Shortened(mark), j.world.system.Package.Name)
 }

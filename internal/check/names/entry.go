@@ -46,6 +46,9 @@ func (e Entry) Covers(v checker.Violation) bool {
 	case e.IsNarrow():
 		hasChecksums := e.Checksums == "" || JoinChecksums(e.Checksums, v.MissingSync.Callers) == e.Checksums
 		isNamed := e.Finding == Listed(inVersion(v, max(e.Version, FirstInEntries)))
+		if older := In(v, Commit2ea5a254); older != "" && v.MissingSync.Identity == "" {
+			isNamed = isNamed || e.Finding == older
+		}
 		if e.Callers != nil && v.Callers != "" { // they say more than the name, in which a wrapper can show
 			isNamed = withoutFunctions(e.Finding) == withoutFunctions(Listed(Of(v)))
 		}

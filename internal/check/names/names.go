@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/crash/panicstack"
 	"raftsim/sim"
 )
 
@@ -28,6 +29,7 @@ type Release uint8
 // These are all such releases since 6f751d4e, the oldest first.
 const (
 	Commit6f751d4e Release = iota
+	Commit2ea5a254
 )
 
 var releases = [...]struct {
@@ -35,6 +37,7 @@ var releases = [...]struct {
 	version int // of its names
 }{
 	Commit6f751d4e: {commit: "6f751d4e", version: 3},
+	Commit2ea5a254: {commit: "2ea5a254"}, // no finding gets its old names any more, so entries need no version to tell them apart
 }
 
 // lastWithoutCauses is the last version of the names in which only symptoms named findings.
@@ -66,6 +69,19 @@ func set(v *checker.Violation, r Release, name string) {
 func Rename(v *checker.Violation, r Release, mark string) {
 	set(v, r, v.Identity())
 	v.Mark = mark
+}
+
+// AddOlder lets the names that commit 2ea5a254 gave mean a violation too. That release could take the first line of a stack
+// with labels for a message, which gave olderMark. It also kept both wordings of the errors of encoding/json/v2 apart.
+func AddOlder(v *checker.Violation, olderMark string) {
+	mark := v.Mark
+	if olderMark == mark {
+		olderMark = panicstack.OtherWording(mark)
+	}
+	if olderMark != mark {
+		v.Mark = olderMark
+		Rename(v, Commit2ea5a254, mark)
+	}
 }
 
 // Symptoms returns the identity of a violation, its bare one, and those that releases gave it.

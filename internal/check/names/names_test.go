@@ -85,3 +85,25 @@ func TestLocksGiveOneNameToEachSymptom(t *testing.T) {
 		t.Error("an entry for another rule has become wider")
 	}
 }
+
+func TestTheNamesOfTheLastReleaseStillMatch(t *testing.T) {
+	const crash = "CRASH/program-ended: "
+	for _, c := range []struct{ mark, olderMark, listed string }{
+		{"the index is damaged", "goroutine running", "goroutine running"},
+		{"json cannot unmarshal", "json cannot unmarshal", "json unable to unmarshal"},
+	} {
+		plain := checker.Violation{Property: checker.Crash, Rule: "program-ended", Mark: "another one"}
+		v := plain
+		v.Mark = c.mark
+		AddOlder(&v, c.olderMark)
+		AddOlder(&plain, plain.Mark)
+		for _, name := range []string{crash + c.mark, crash + c.listed} {
+			for _, version := range []int{0, 3, Version} {
+				entry := Entry{Rule: "CRASH", Finding: name, Version: version}
+				if !entry.Covers(v) || entry.Covers(plain) || !Has(v, name) || Of(v) != crash+c.mark {
+					t.Errorf("%+v does not mean only %+v", entry, v)
+				}
+			}
+		}
+	}
+}

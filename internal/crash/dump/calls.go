@@ -14,10 +14,8 @@ const (
 
 // Calls is like Place, but it names more functions: "log.term < Raft.step < Node.run". stack may have its line "goroutine".
 func Calls(stack string) string {
-	if strings.HasPrefix(stack, "goroutine ") {
-		_, stack, _ = strings.Cut(stack, "\n")
-	}
-	return firstCalls(belowPanic(stack), callsOfAPanic, isLogger)
+	_, frames, _ := panicstack.CutHead(stack)
+	return firstCalls(belowPanic(frames), callsOfAPanic, isLogger)
 }
 
 // Waits returns the places at which goroutines wait for something else than input, in the form of Calls, and sorted. Goroutines
@@ -25,15 +23,14 @@ func Calls(stack string) string {
 func Waits(stacks string) []string {
 	var all, unusual []string
 	for block := range strings.SplitSeq(stacks, "\n\n") {
-		head, frames, _ := strings.Cut(strings.TrimSpace(block), "\n")
+		head, frames, isStack := panicstack.CutHead(strings.TrimSpace(block))
 		lines := slices.DeleteFunc(strings.Split(frames, "\n"), func(line string) bool { return strings.HasPrefix(line, "...") })
 		place := firstCalls(lines, callsOfAWait, isLibrary)
-		state := stateOf(head)
-		if place == "" || state == "IO wait" || strings.HasPrefix(head, "holds ") {
+		if !isStack || place == "" || head.State == "IO wait" {
 			continue
 		}
 		all = append(all, place)
-		if isUnusual(state) {
+		if isUnusual(head.State) {
 			unusual = append(unusual, place)
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"raftsim/internal/crash/panicstack"
 )
 
 // A wait for a lock counts as endless after these times.
@@ -73,7 +75,13 @@ func ReadGoroutines(text string) (all Goroutines) {
 	byID := map[int]*Goroutine{}
 	var waiter *Goroutine
 	for block := range strings.SplitSeq(text, "\n\n") {
-		head, frames, _ := strings.Cut(strings.TrimSpace(block), "\n")
+		block = strings.TrimSpace(block)
+		if head, frames, isStack := panicstack.CutHead(block); isStack {
+			g := readGoroutine(head, frames)
+			byID[g.ID], all = g, append(all, g)
+			continue
+		}
+		head, frames, _ := strings.Cut(block, "\n")
 		const fieldsOfAWait = 6
 		fields := append(strings.SplitN(head, " ", fieldsOfAWait), make([]string, fieldsOfAWait)...)
 		number := func(field int) int64 {
@@ -81,20 +89,6 @@ func ReadGoroutines(text string) (all Goroutines) {
 			return n
 		}
 		switch id := int(number(1)); fields[0] {
-		case "goroutine":
-			g := &Goroutine{ID: id, Stack: readFrames(frames)}
-			_, creator, _ := strings.Cut(frames, "created by ")
-			_, parent, _ := strings.Cut(creator, " in goroutine ")
-			parent, _, _ = strings.Cut(parent, "\n")
-			g.parent, _ = strconv.Atoi(parent)              // the first goroutine has none
-			if !slices.ContainsFunc(g.Stack, Frame.isOwn) { // as after go mu.Lock()
-				g.Stack = append(g.Stack, readFrames(strings.Replace(creator, " in goroutine ", "(", 1))...)
-			}
-			g.State, g.Leaked = strings.CutSuffix(stateOf(head), leakedState)
-			isOfTesting := func(f Frame) bool { return strings.HasPrefix(f.Function, "testing.") }
-			g.IsTest = (id == 1 || slices.ContainsFunc(g.Stack, func(f Frame) bool { return f.Function == "testing.tRunner" })) &&
-				len(g.Stack) > 0 && !isOfTesting(g.Stack[0])
-			byID[id], all = g, append(all, g)
 		case "timer":
 			for _, g := range all {
 				g.oldestTimer = time.Duration(number(1))
@@ -138,6 +132,22 @@ func ReadGoroutines(text string) (all Goroutines) {
 		}
 	}
 	return all
+}
+
+func readGoroutine(head panicstack.Head, frames string) *Goroutine {
+	g := &Goroutine{ID: int(head.ID), Stack: readFrames(frames)}
+	_, creator, _ := strings.Cut(frames, "created by ")
+	_, parent, _ := strings.Cut(creator, " in goroutine ")
+	parent, _, _ = strings.Cut(parent, "\n")
+	g.parent, _ = strconv.Atoi(parent)              // the first goroutine has none
+	if !slices.ContainsFunc(g.Stack, Frame.isOwn) { // as after go mu.Lock()
+		g.Stack = append(g.Stack, readFrames(strings.Replace(creator, " in goroutine ", "(", 1))...)
+	}
+	g.State, g.Leaked = strings.CutSuffix(head.State, leakedState)
+	isOfTesting := func(f Frame) bool { return strings.HasPrefix(f.Function, "testing.") }
+	g.IsTest = (g.ID == 1 || slices.ContainsFunc(g.Stack, func(f Frame) bool { return f.Function == "testing.tRunner" })) &&
+		len(g.Stack) > 0 && !isOfTesting(g.Stack[0])
+	return g
 }
 
 // startedBy returns the goroutines that another one has started, and that wait in the program's own code, but not for a lock.

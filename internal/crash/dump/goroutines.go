@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"raftsim/internal/crash/panicstack"
 )
 
 // goroutines are those that wait for the same thing at the same place.
@@ -20,9 +22,9 @@ type goroutines struct {
 func GroupStacks(stacks string) string {
 	var groups []goroutines
 	for block := range strings.SplitSeq(stacks, "\n\n") {
-		head, rest, _ := strings.Cut(strings.TrimSpace(block), "\n")
-		state, frames := stateOf(head), ownFrames(rest)
-		if !strings.HasPrefix(head, "goroutine ") || frames == "" {
+		head, rest, isStack := panicstack.CutHead(strings.TrimSpace(block))
+		state, frames := head.State, ownFrames(rest)
+		if !isStack || frames == "" {
 			continue
 		}
 		at := slices.IndexFunc(groups, func(g goroutines) bool { return g.state == state && g.frames == frames })
@@ -41,13 +43,6 @@ func GroupStacks(stacks string) string {
 		blocks = append(blocks, fmt.Sprintf("%s [%s]:%s", head, g.state, g.frames))
 	}
 	return strings.Join(blocks, "\n\n")
-}
-
-// stateOf returns "chan send" for "goroutine 7 [chan send, 2 minutes]:".
-func stateOf(head string) string {
-	_, state, _ := strings.Cut(strings.TrimSuffix(head, "]:"), " [")
-	state, _, _ = strings.Cut(state, ",")
-	return state
 }
 
 func isUnusual(state string) bool {

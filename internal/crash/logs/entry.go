@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"raftsim/internal/crash/panicstack"
 )
 
 // level is how grave a program calls an entry.
@@ -40,7 +42,7 @@ func levelOf(name string) level {
 
 // Entry is one call of a logger, or one line that a program has printed.
 type Entry struct {
-	Line  string // as the program wrote it, with the indented lines that continue it
+	Line  string // as the program wrote it, with the indented lines that continue it, and without the labels of a stack
 	Later int    // the number of lines that follow its first one
 	Stack string // the stack that it has or that follows it, without the line "goroutine"
 
@@ -87,9 +89,8 @@ func extend(text, part string) string {
 }
 
 var (
-	colour        = regexp.MustCompile(`\x1b(\[[0-9;:?]*[A-Za-z]|\(B)`)
-	goroutineLine = regexp.MustCompile(`^goroutine \d+ .*\]:$`)
-	placeLine     = regexp.MustCompile(`^\s+\S+\.(go|s):\d+( |$)`)
+	colour    = regexp.MustCompile(`\x1b(\[[0-9;:?]*[A-Za-z]|\(B)`)
+	placeLine = regexp.MustCompile(`^\s+\S+\.(go|s):\d+( |$)`)
 )
 
 // WithoutColours returns a text without the codes that colour it on a terminal.
@@ -101,14 +102,14 @@ func linesOf(output string) []string {
 
 // Entries returns the entries of an output, oldest first.
 func Entries(output string) []Entry {
-	lines := linesOf(output)
+	lines := linesOf(panicstack.WithoutLabels(output))
 	var all []Entry
 	for i, line := range lines {
 		line = strings.TrimRight(line, "\r")
 		isFunction := i+1 < len(lines) && placeLine.MatchString(lines[i+1]) && (!strings.Contains(line, " ") || strings.HasSuffix(line, ")") || strings.HasPrefix(line, "created by "))
 		isStack := isFunction || placeLine.MatchString(line)
 		switch {
-		case strings.TrimSpace(line) == "", goroutineLine.MatchString(line), strings.HasSuffix(line, " frames elided..."):
+		case strings.TrimSpace(line) == "", panicstack.IsHead(line), strings.HasSuffix(line, " frames elided..."):
 		case len(all) == 0 && isStack:
 			all = append(all, Entry{Later: len(lines) - 1 - i, Stack: line + "\n"})
 		case isStack:
@@ -186,13 +187,13 @@ func (e *Entry) takeTag(text string) string {
 
 // takeStack sets the stack if a value has one, and returns the text before it.
 func (e *Entry) takeStack(value string) string {
-	lines := strings.Split(value, "\n")
+	lines := strings.Split(panicstack.WithoutLabels(value), "\n")
 	at := slices.IndexFunc(lines, placeLine.MatchString)
 	if at < 1 {
 		return value
 	}
 	e.Stack = cmp.Or(e.Stack, strings.Join(lines[at-1:], "\n"))
-	return strings.Join(slices.DeleteFunc(lines[:at-1], goroutineLine.MatchString), " ")
+	return strings.Join(slices.DeleteFunc(lines[:at-1], panicstack.IsHead), " ")
 }
 
 // fieldsOf returns the text of a line without its fields, and those. They are a JSON object at its end, or pairs.

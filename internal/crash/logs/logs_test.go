@@ -240,3 +240,11 @@ func TestTheLevelDoesNotHideAPanic(t *testing.T) {
 		}
 	}
 }
+
+func TestLabelsNameNoRecoveredPanic(t *testing.T) {
+	const output = "http: panic serving: a gap\ngoroutine 7 [running] {key: k0}:\npanic({0x1})\n\t/src/panic.go:8\nmain.put()\n\t/src/a.go:4 +0x1\n"
+	all := clearPanics(output)
+	if len(all) != 1 || all[0].Mark != "http panic serving a gap, in main.put" || all[0].OlderMark != "http panic serving a gap: goroutine running, in main.put" {
+		t.Errorf("got %+v", all)
+	}
+}

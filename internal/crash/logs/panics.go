@@ -20,6 +20,8 @@ type Panic struct {
 	IDs []string
 	// HasLine says that the mark has a line of the source.
 	HasLine bool
+	// OlderMark is the mark of a recovered panic after WithLabelsAsText, or "".
+	OlderMark string
 
 	ofRuntime         bool // of another language
 	soundsLikeRuntime bool // the log before an abort has the words of another crash
@@ -119,6 +121,17 @@ var panicParts = bytes.Split([]byte("anic,ANIC,runtime error,by zero, nil , chan
 
 // Recovered returns the panics that a program has logged, and the lines that may or may not be about one.
 func Recovered(output string) (all, unclear []Panic) {
+	all, unclear = recoveredIn(output)
+	if asText := WithLabelsAsText(output); asText != output {
+		older, _ := recoveredIn(asText)
+		for i := range min(len(all), len(older)) {
+			all[i].OlderMark = older[i].Mark
+		}
+	}
+	return all, unclear
+}
+
+func recoveredIn(output string) (all, unclear []Panic) {
 	entries := Entries(output)
 	for i := 0; i < len(entries); i++ {
 		e := &entries[i]

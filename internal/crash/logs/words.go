@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"raftsim/internal/crash/panicstack"
 )
 
 var (
@@ -25,7 +27,10 @@ var (
 
 // Words returns a message without its values, which are structures, ids, and words with digits or signs.
 // Of a path it keeps the names without digits.
-func Words(message string) string { return Shortened(strings.Join(wordsIn(message), " ")) }
+func Words(message string) string {
+	steady := panicstack.OneWording(panicstack.WithoutLabels(message))
+	return Shortened(strings.Join(wordsIn(steady), " "))
+}
 
 func wordsIn(message string) []string {
 	contains := func(part string) bool { return strings.Contains(message, part) }

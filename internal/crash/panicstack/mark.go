@@ -70,7 +70,7 @@ const gistWords = 8
 // Gist returns the first words of the first line of a message without its values: words with digits or other
 // signs, and text in quotes or brackets.
 func Gist(message string) string {
-	message, _, _ = strings.Cut(strings.TrimSpace(message), "\n")
+	message, _, _ = strings.Cut(strings.TrimSpace(OneWording(message)), "\n")
 	var words []string
 	closing := ""
 	for word := range strings.FieldsSeq(message) {

@@ -1,4 +1,4 @@
-// Package panicstack describes where a panic began, in the same words in every run.
+// Package panicstack reads the first line of a stack, and describes where a panic began, in the same words in every run.
 package panicstack
 
 import (

@@ -8,11 +8,11 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/crash/logs"
+	"raftsim/internal/crash/panicstack"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/output"
 )
@@ -88,8 +88,9 @@ func (w *Watch) abortsAtError(e ending) bool {
 	if e.bySignal {
 		return w.trapsAtError(e) || ts.aborter != nil && ts.aborter.abortsAtError && w.trouble.awake < ts.aborter.errorUntil
 	}
+	head, _, _ := panicstack.CutHead(e.stack)
 	for _, t := range ts.living {
-		if t.goroutine != 0 && ts.now() < t.reactsUntil && strings.HasPrefix(e.stack, fmt.Sprint("goroutine ", t.goroutine, " ")) {
+		if t.goroutine != 0 && ts.now() < t.reactsUntil && uint64(t.goroutine) == head.ID {
 			return true
 		}
 	}

@@ -20,6 +20,7 @@ type ending struct {
 	rule, text    string // of the violation, if nothing excuses it
 	mark          string // of that violation
 	bareMark      string // by the words of the log alone, if that differs; see checker.Violation.Bare
+	renamed       renaming
 	note          string // lines for checker.Violation.Limitations
 	reason, stack string
 	panic         *logs.Panic   // nil if no panic has led to it
@@ -30,6 +31,13 @@ type ending struct {
 	isForeign     bool          // the panic is not one of Go
 	caught        []logs.Report // the traces of a binary that may have led to it
 	lastLines     []string      // those that may have a part of may_exit
+}
+
+// renaming has a part of a mark, and the words that commit 2ea5a254 had in its place.
+type renaming struct{ part, older string }
+
+func renamingOf(p logs.Panic) renaming {
+	return renaming{part: p.Mark, older: cmp.Or(p.OlderMark, p.Mark)}
 }
 
 // panicCode is the exit code of a Go program after a panic or a fatal error.
@@ -204,7 +212,11 @@ func plainExit(how, output string, age func(later int) time.Duration, timeout ti
 	if line := complaint(lines); line != lines[len(lines)-1] {
 		entries = logs.Entries(line)
 	}
-	return exitWith(logs.CauseOf(entries, age, timeout), entries, how, lines, age, timeout)
+	e := exitWith(logs.CauseOf(entries, age, timeout), entries, how, lines, age, timeout)
+	if asText := logs.WithLabelsAsText(output); asText != output {
+		e.renamed = renaming{part: e.mark, older: plainExit(how, asText, age, timeout).mark}
+	}
+	return e
 }
 
 // exitWith returns an ending without a panic. cause is one of the entries, or nil.

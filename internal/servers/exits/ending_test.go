@@ -1,6 +1,8 @@
 package exits
 
 import (
+	"cmp"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -57,6 +59,36 @@ func TestExitQuotesTheError(t *testing.T) {
 	} {
 		if got := endedWith(2, c.before+c.want+c.after).reason; got != "exit code 2: "+c.want {
 			t.Errorf("%q, want %q", got, c.want)
+		}
+	}
+}
+
+func TestLabelsNameNoExit(t *testing.T) {
+	const stack = "goroutine 7 [running]LABELS:\nruntime/debug.Stack()\n\t/src/stack.go:26 +0x5e\nmain.put()\n\t/src/a.go:4 +0x1\n"
+	for _, c := range []struct{ output, older string }{
+		{"the index is damaged\n" + stack, "exit code 1: goroutine running"},
+		{"the index is damaged " + stack, ""},
+		{`{"level":"fatal","msg":` + strconv.Quote("the index is damaged\n"+stack) + "}\n", "exit code 1: the index is damaged goroutine running"},
+	} {
+		want := endedWith(1, strings.Replace(c.output, "LABELS", "", 1)).mark
+		e := endedWith(1, strings.Replace(c.output, "LABELS", " {key: k0}", 1))
+		if e.mark != want || !strings.Contains(want, "damaged") || e.renamed.older != cmp.Or(c.older, want) {
+			t.Errorf("%.40q: got %q, formerly %q; want %q", c.output, e.mark, e.renamed.older, want)
+		}
+		labels := ` {job: "a} err=panic ]:"}`
+		if strings.HasPrefix(c.output, "{") {
+			labels = strings.ReplaceAll(labels, `"`, `\"`)
+		}
+		if got := endedWith(1, strings.Replace(c.output, "LABELS", labels, 1)).mark; got != want {
+			t.Errorf("%.40q: got %q, want %q", c.output, got, want)
+		}
+	}
+}
+
+func TestBothWordingsOfJSONNameOneExit(t *testing.T) {
+	for _, verb := range []string{"cannot", "unable to"} {
+		if got := endedWith(1, "load: json: "+verb+" unmarshal JSON string\n").mark; got != "exit code 1: load json cannot unmarshal JSON string" {
+			t.Errorf("got %q", got)
 		}
 	}
 }

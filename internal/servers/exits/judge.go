@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/crash/dump"
+	"raftsim/internal/crash/panicstack"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/losses"
@@ -206,6 +208,7 @@ func (w *Watch) doubtOfRefusal(call string) string {
 // findCrash adds the violation of the last event of the kind Panicked.
 func (w *Watch) findCrash(e ending) {
 	v := checker.Violation{Property: checker.Crash, Rule: e.rule, Detail: e.text, Mark: e.mark, Limitations: e.note}
+	names.AddOlder(&v, strings.Replace(e.mark, e.renamed.part, e.renamed.older, 1))
 	if e.bareMark != "" {
 		v.Bare = v.Signature() + ": " + e.bareMark
 	}
@@ -235,7 +238,7 @@ func (w *Watch) suspectRefusals() []string {
 // of real time, so another run may name another line of the same loop.
 func whereabouts(stacks string) string {
 	for block := range strings.SplitSeq(stacks, "\n\n") {
-		if head, _, _ := strings.Cut(block, "\n"); !strings.Contains(head, "[running") {
+		if head, _, _ := panicstack.CutHead(block); !head.IsRunning() {
 			continue
 		}
 		var calls []string

@@ -91,6 +91,7 @@ func (w *Watch) judgeRecovered(end *ending) {
 			w.note(kind.Told, "recovers a panic, which an error of its disk explains: "+first)
 		case end != nil && !crashed && i == len(panics)-1:
 			end.panic, end.mark, end.stack = &p, afterPanic+p.Mark, p.Stack
+			end.renamed = renamingOf(p)
 			end.text += ". Before that, it recovered a panic: " + first
 		default:
 			hint := ""
@@ -100,7 +101,7 @@ func (w *Watch) judgeRecovered(end *ending) {
 				hint = ". If it does so on purpose, see the key may_recover"
 			}
 			w.note(kind.Panicked, "recovers a panic: "+first, "reason", first, "stack", p.Stack, "mark", 1)
-			w.findCrash(ending{rule: "program-panicked", text: "the program recovered a panic, and went on: " + first + hint, mark: p.Mark, stack: p.Stack})
+			w.findCrash(ending{rule: "program-panicked", text: "the program recovered a panic, and went on: " + first + hint, mark: p.Mark, renamed: renamingOf(p), stack: p.Stack})
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"sort"
 	"strings"
 
+	"raftsim/internal/crash/panicstack"
 	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
@@ -132,9 +133,10 @@ func (g *goroutines) place() string {
 
 // runningFirst returns a traceback from the goroutine on that ran. At a limit, the runtime may write others before it.
 func runningFirst(stacks string) string {
-	at := strings.Index(stacks, " [running")
-	if at < 0 {
-		return stacks
+	for rest := stacks; rest != ""; _, rest, _ = strings.Cut(rest, "\n") {
+		if head, _, _ := panicstack.CutHead(rest); head.IsRunning() {
+			return rest
+		}
 	}
-	return stacks[strings.LastIndexByte(stacks[:at], '\n')+1:]
+	return stacks
 }
