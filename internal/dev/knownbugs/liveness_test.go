@@ -21,6 +21,9 @@ const variantsOfClassic = `package main
 
 import (
 	"flag"
+	"net"
+	"net/http"
+	"strings"
 	"time"
 )
 
@@ -42,6 +45,50 @@ func (s *server) missesAPeer() (isSilent bool) {
 		isSilent = isSilent || time.Since(at.(time.Time)) > 5*time.Second
 	}
 	return *variant == "gives-up-later" && isSilent && s.role == leader
+}
+
+// absentPeer returns a server that does not take a connection, or "".
+func absentPeer() string {
+	for _, name := range []string{"n1", "n2", "n3"} {
+		c, err := net.DialTimeout("tcp", name+":8000", 50*time.Millisecond)
+		if err != nil {
+			return name
+		}
+		c.Close()
+	}
+	return ""
+}
+
+// asFollower changes the response of a follower. A variant that begins with "refuses" always refuses writes. The rest of its
+// name says what it does without a peer.
+func asFollower(q *http.Request, r response) response {
+	mistake, refuses := strings.CutPrefix(*variant, "refuses-")
+	if r != notLeader || !refuses && !strings.HasPrefix(mistake, "follower-") {
+		return r
+	}
+	switch absent := absentPeer(); {
+	case absent != "" && mistake == "follower-hangs":
+		<-q.Context().Done()
+	case absent != "" && mistake == "follower-fails":
+		return response{http.StatusBadGateway, "no route"}
+	case absent != "" && mistake == "follower-misleads":
+		r.text += ", ask " + absent
+	case refuses && q.Method != http.MethodGet:
+		return response{http.StatusForbidden, "read-only"}
+	}
+	return r
+}
+
+// sendsHeadFirst ends the body by closing the connection.
+func sendsHeadFirst(w http.ResponseWriter, r response) {
+	if *variant == "no-length" {
+		w.Header().Set("Transfer-Encoding", "identity")
+		w.WriteHeader(r.status)
+		w.(http.Flusher).Flush()
+		time.Sleep(100 * time.Millisecond)
+	} else {
+		w.WriteHeader(r.status)
+	}
 }
 
 func (s *server) dropsEntries() bool {
@@ -78,6 +125,7 @@ func copyOfClassic(t *testing.T) (folder string) {
 		{"leader.go", "for i := s.lastIndex(); i > s.commit", "if s.missesAPeer() { return }"},
 		{"follower.go", "if m.Snap != nil {", "if s.dropsEntries() { return }"},
 		{"clients.go", `r := serve(q)`, `wasAsked = wasAsked || pattern == "GET /kv/{key}" && isOld()`},
+		{"clients.go", "w.WriteHeader(r.status)", "r = asFollower(q, r); sendsHeadFirst(w, r); io.WriteString(w, r.text); return"},
 	} {
 		text := string(must(os.ReadFile(filepath.Join(folder, edit.file))))
 		if !strings.Contains(text, edit.before) {
@@ -205,6 +253,37 @@ func TestAMinorityAccusesOnlyIfTheOthersWork(t *testing.T) {
 		if got := signaturesOf(runNewest(t, variantOfClassic(t, folder, c.variant, c.change), 3, "4s", c.lines)); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+// The classic server does not name its leader, so the client often tries the server without power next.
+func TestEachSurvivorMustRespond(t *testing.T) {
+	folder := copyOfClassic(t)
+	for variant, isAccused := range map[string]bool{
+		"": false, "refuses-writes": false, "follower-hangs": true, "follower-fails": true, "follower-misleads": true, "refuses-follower-hangs": true,
+	} {
+		r := runNewest(t, variantOfClassic(t, folder, variant, nil), 3, "4s", "formed = yes\nminority-power #1 = at 1s with n1")
+		switch got := signaturesOf(r); {
+		case r.result.Evidence.Rules.Of("LIVE/no-failover") == 0, !isAccused && got != "":
+			t.Errorf("%q: got %v, after the setups %v", variant, r.violations, r.result.Evidence.SetupsCompleted)
+		case isAccused && (got != "LIVE/no-failover" || !strings.Contains(r.violations[0].Detail, "the cluster served, but n")):
+			t.Errorf("%q: got %v", variant, r.violations)
+		}
+	}
+}
+
+func TestAKillCutsABodyWithoutALength(t *testing.T) {
+	lines := "formed = yes"
+	for i := range 9 {
+		lines += fmt.Sprintf("\ncrash-at n%d #%d = at %ds for 100ms", i%3+1, i/3, i+1)
+	}
+	r := runNewest(t, variantOfClassic(t, copyOfClassic(t), "no-length", nil), 3, "10s", lines)
+	if err := r.recordEvents(); err != nil {
+		t.Fatal(err)
+	}
+	wasCut := slices.ContainsFunc(r.record.Events, func(e record.Event) bool { return strings.Contains(e.Text, "so that may be cut off") })
+	if r.result.Verdict != scenarios.Pass || !wasCut {
+		t.Errorf("got %v and %v; a response was cut: %v", r.result.Verdict, r.violations, wasCut)
 	}
 }
 

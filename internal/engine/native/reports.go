@@ -44,9 +44,8 @@ func (p *Process) report(c *call) int64 {
 	text, kind, watcher := c.in[0], c.Args[2], p.config.Watcher
 	switch {
 	case kind >= kindOfNote:
-		wanted := p.config.Note != nil && p.config.Note(int(kind-kindOfNote), c.int(3), string(text))
-		if wanted {
-			return 1
+		if p.config.Note != nil {
+			return int64(p.config.Note(int(kind-kindOfNote), c.int(3), string(text)))
 		}
 	case kind >= abi.SimSnapshotBegins && kind <= abi.SimCountsVote:
 		return p.reportOfRaft(kind, string(text), uint64(c.Args[3]), uint64(c.Args[4]))

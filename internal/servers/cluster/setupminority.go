@@ -1,7 +1,8 @@
 package cluster
 
 // The setups minority-kill, minority-power and minority-cut, and their rule: while a minority of a kind is out, and all other
-// servers work, a read and a write must get a response within the key recovery.
+// servers work, a read and a write must get a response within the key recovery. Then each single server must respond,
+// as setupsurvivors.go says.
 //
 // A server can be ready long before it has joined the others or caught up with them. So the first miss of a series is no
 // violation: the minority comes back, the cluster gets a whole recovery, and the setup is repeated.
@@ -25,23 +26,38 @@ import (
 
 // minorities is the state of these setups in a series.
 type minorities struct {
+	hasBegun  bool // a minority has been out; before that, the cluster may still be adding its members
 	hasRested bool // the cluster has had its whole recovery
 	hasLasted bool // it has served after a long outage
 	isOver    bool // further lines would only wait in vain
+
+	shown     map[string]service         // by Role.RaftCluster: the best that all its servers have done
+	contacted map[sim.ProcID]faults.Side // by machine: the servers that it has dialled or written to during the last request
 }
 
 // outage is the time in which one minority is out.
 type outage struct {
+	first  sim.ProcID // of the side
 	side   faults.Side
 	fault  sim.Purpose
 	served bool
-	missed *workload.Request // the last one without a response, if the servers are to blame
+	missed *miss // if the servers are to blame
+}
+
+// miss is the last request without a response.
+type miss struct {
+	*workload.Request
+	isAlone bool // other servers have served
 }
 
 // takeMinorityOut reports whether the line has had a verdict.
 func (p *player) takeMinorityOut(line sim.Disturbance) bool {
 	first, fault := nemesis.FirstOfMinority(line.Value), nemesis.FaultOfMinority(line.Key.Purpose())
 	for p.awaitWholeCluster() {
+		if server := cmp.Or(first, p.Leader()); server != 0 && p.minorities.hasBegun {
+			p.learnService(server)
+		}
+		p.minorities.hasBegun = true
 		leader, began := p.Leader(), p.Now()
 		o := p.beginOutage(cmp.Or(first, leader), fault)
 		if o.side == 0 {
@@ -82,7 +98,7 @@ func (p *player) awaitWholeCluster() bool {
 	if !p.wait(p.recovery(), isWhole) && !p.isCutShort() {
 		p.presumeReady()
 	}
-	p.minorities.isOver = !isWhole() || p.firstUnanswered(0) != nil
+	p.minorities.isOver = !isWhole() || p.firstUnserved(0) != nil
 	return !p.minorities.isOver
 }
 
@@ -104,7 +120,7 @@ func (p *player) worksWithout(side faults.Side) bool {
 
 // beginOutage takes a server out, and as many of the next ones as its kind can do without.
 func (p *player) beginOutage(first sim.ProcID, fault sim.Purpose) outage {
-	o := outage{fault: fault}
+	o := outage{first: first, fault: fault}
 	if first == 0 || !p.node(first).role.OwesFailover(p.file.Lineup(p.config.Servers)) {
 		return o
 	}
@@ -141,10 +157,10 @@ func (p *player) endOutage(o outage) {
 // demandService gives no verdict if another fault comes in between, or if the clients do not make the requests.
 func (p *player) demandService(o *outage) {
 	lastFault, restarts := p.striking, p.counts.Restarts
-	unanswered := p.firstUnanswered(o.side)
+	unanswered := p.firstMiss(o)
 	if unanswered == nil && !p.minorities.hasLasted {
 		p.writeDuringRecovery(o.side)
-		unanswered = p.firstUnanswered(o.side)
+		unanswered = p.firstMiss(o)
 		p.minorities.hasLasted = unanswered == nil
 	}
 	isUndisturbed := p.striking == lastFault && p.counts.Restarts == restarts && p.worksWithout(o.side)
@@ -167,10 +183,27 @@ func (p *player) writeDuringRecovery(out faults.Side) {
 	}
 }
 
-// firstUnanswered asks the servers outside a side in turn, for a read and then for a write. It returns nil when both have a
-// response. It gives up only when a request that began after the recovery has failed at each server.
-func (p *player) firstUnanswered(out faults.Side) *workload.Request {
-	servers := p.askedOutside(out)
+// firstMiss returns nil if the other servers serve together, and each of them then responds.
+func (p *player) firstMiss(o *outage) *miss {
+	if r := p.firstUnserved(o.side); r != nil {
+		return &miss{Request: r}
+	}
+	for _, server := range p.askedPeersOf(o.first, o.side) {
+		if r := p.firstBelow(p.owedByEach(o.first), []sim.ProcID{server}, o.side); r != nil {
+			return &miss{Request: r, isAlone: true}
+		}
+	}
+	return nil
+}
+
+// firstUnserved returns nil if some server outside a side serves a read, and some a write.
+func (p *player) firstUnserved(out faults.Side) *workload.Request {
+	return p.firstBelow(service{read: served, write: served}, p.askedOutside(out), out)
+}
+
+// firstBelow asks some servers in turn, for a read and then for a write. It returns nil when both have got what is owed.
+// It gives up only when a request that began after the recovery has failed at each server.
+func (p *player) firstBelow(owed service, servers []sim.ProcID, out faults.Side) *workload.Request {
 	deadline, late := p.Now().Add(p.recovery()), 0
 	r, failures := workload.Request{}, 0
 	for len(servers) > 0 {
@@ -178,12 +211,12 @@ func (p *player) firstUnanswered(out faults.Side) *workload.Request {
 			late++
 		}
 		r.Server = servers[failures%len(servers)]
-		sent := p.send(r)
-		hasEnded := sent.HasBegun() && p.wait(p.workload.ClosingTime(), sent.HasEnded)
+		sent, hasEnded := p.request(r)
+		isMet := sent.HasEnded() && p.reactionTo(sent, out) >= owed.to(sent)
 		switch {
-		case sent.IsAnswered() && r.IsWrite:
+		case isMet && r.IsWrite:
 			return nil
-		case sent.IsAnswered():
+		case isMet:
 			r.IsWrite, late = true, 0
 		case !hasEnded, late == len(servers):
 			return sent
@@ -212,11 +245,15 @@ func (p *player) findNoFailover(o outage) {
 	}
 	v := checker.Violation{Property: checker.Liveness, Rule: nemesis.RuleNoFailover, Against: o.missed.Evidence()}
 	v.Parts.Advice = fmt.Sprintf(". If your system has no failover by design, add %s = false to [[server]] in %s", clusterfile.KeyFailover, p.file.Name())
+	failing := "the other servers"
+	if o.missed.isAlone {
+		v.Node, failing = uint64(o.missed.Server), "the cluster served, but "+stage.NameOf(o.missed.Server)
+	}
 	if o.side.Len() > 1 {
 		v.Parts.Advice += ". If it keeps fewer copies of a key than it has servers, set max_down under [faults] instead"
 	}
-	v.Detail = fmt.Sprintf("with only %v %s, the other servers gave no response to %s for %v. The last error was %.200q%s",
-		o.side, how, o.missed.Name(), p.recovery(), o.missed.Reason(), v.Parts.Advice)
+	v.Detail = fmt.Sprintf("with only %v %s, %s gave no response to %s for %v. The last error was %.200q%s",
+		o.side, how, failing, o.missed.Name(), p.recovery(), o.missed.Reason(), v.Parts.Advice)
 	p.noteStandstill()
 	p.add(v)
 }

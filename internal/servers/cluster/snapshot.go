@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"slices"
+
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/machinecopy"
 	"raftsim/internal/run/stage"
@@ -30,25 +32,47 @@ func (n *node) copyFiles() []machinecopy.File {
 }
 
 // noteListener returns a native.Config.Note, or nil. Only an exported history wants the responses.
-func (n *node) noteListener() func(topic, status int, text string) bool {
-	if n.role.Requests == nil {
+func (n *node) noteListener() func(topic, status int, text string) int {
+	if n.role.Requests == nil && !n.runsSteps() {
 		return nil
 	}
 	events := n.world.stage.Events
 	runsWorkload := n.isClient() && int(n.Proc-stage.ClientBase) <= n.world.config.Plan.Clients
-	sendsVersions := n.role.Requests.SendsVersions()
+	sendsVersions := !n.runsSteps() && n.role.Requests.SendsVersions()
 	var server string
-	return func(topic, status int, text string) bool {
+	return func(topic, status int, text string) int {
 		switch topic := requests.Topic(topic); {
+		case topic == requests.TopicStops:
+			return n.world.countStops()
 		case topic == requests.TopicVersion && sendsVersions:
 			n.world.workload.Positions.TakeVersion(n.Proc, text)
 		case machinecopy.Of(events) == nil || !runsWorkload:
-			return false
+			return 0
 		case topic == requests.TopicResponder:
 			server = text
 		case topic == requests.TopicResponse:
 			events.Add(n.Proc, machinecopy.KindReceived, "receives from "+server+": "+requests.WholeResponse(status, text))
 		}
-		return true
+		return requests.Wanted
+	}
+}
+
+// countStops returns a number that changes whenever a process of a server is killed or ends. A server that has got SIGTERM may
+// close its connections at any time before its end, so meanwhile each call changes it.
+func (w *world) countStops() int {
+	if slices.ContainsFunc(w.servers(), func(n *node) bool { return n.up() && n.life.stopping }) {
+		w.stops++
+	}
+	return w.stops
+}
+
+// countChildStops adds the children of a server that do not end in the usual way.
+func (w *world) countChildStops(c *native.Config) {
+	judge := c.ChildEnds
+	c.ChildEnds = func(child *native.Process) {
+		if child.Exit() != (native.Exit{}) {
+			w.stops++
+		}
+		judge(child)
 	}
 }

@@ -38,7 +38,7 @@ var (
 	})
 	_ = declare(ruleKeys, string(requests.Success), aRule(), about{
 		doc:     "Such a response is a success.",
-		example: "[200, 204]", otherwise: "2xx, or no error of Redis",
+		example: "[200, 204]", otherwise: "2xx except 202, or no error of Redis",
 	})
 )
 

@@ -15,7 +15,8 @@ var placeFields = []string{
 	"File.captures", "File.Operator", "RequestClient.file", "RequestClient.ofServer", "RequestClient.Types", "Step.Line",
 	"File.Path", "File.Choices", "File.faults", "Role.Line", "Role.Builds", "Step.Binary",
 	"RequestClient.optional", "RequestClient.unjudged", // the plan has them
-	"Request.Enums", // only the spelling of some of Request.Rules
+	"Request.Enums",       // only the spelling of some of Request.Rules
+	"Request.mayEndLater", // only the client sets it
 }
 
 // reportFields change what raftsim says about a run, and not the run.

@@ -45,6 +45,7 @@ type Operation struct {
 	Call, Return              int64  // positions among all beginnings and ends, from 1
 
 	EndedAt  string          // the server that gave the answer or the error; after a redirect it is not Server
+	Redirect string          // without an answer: the first response that has sent the built-in client on, with its Location
 	Tried    json.RawMessage // see simclient.Partial
 	Reason   string          // the error; with an answer, the error that a rule has turned into "missing"
 	Advice   string          // see message.Advice

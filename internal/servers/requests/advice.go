@@ -62,6 +62,9 @@ func (r Request) advice(a answer) string {
 	switch {
 	case strings.Contains(a.text, "HTTP request to an HTTPS server"):
 		return "The server wants TLS: write https in place of http"
+	case a.status == http.StatusAccepted:
+		return "The status 202 says that the request may take effect later, or never. If your server has always done it by then, " +
+			"list 202 under ok in [[client]], beside its other statuses of a success"
 	case a.notOK:
 		return "An enum of this response is not OK. List its value under the key for its meaning, such as error"
 	case leader != "":

@@ -75,10 +75,18 @@ func (r Request) meaning(a answer) Meaning {
 		return Redirect
 	case a.null && r.Result != Nothing:
 		return Missing
+	case a.status == http.StatusAccepted && !r.mayEndLater: // it may take effect later, or never (RFC 9110, 15.3.3)
+		return ""
 	case a.null, a.failed, slices.ContainsFunc(r.Rules, func(rule Rule) bool { return rule.Means == Success }):
 		return ""
 	}
 	return Success
+}
+
+// asPreparation returns a request that sets something up. No history has it, so a server need only accept it.
+func (r Request) asPreparation() Request {
+	r.mayEndLater = true
+	return r
 }
 
 // hasField reports whether an answer is not an error, and has the field of the request.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"slices"
 	"time"
 )
@@ -44,6 +45,7 @@ type client struct {
 	casCreates    bool        // a cas that expects no value has succeeded
 	reportsWhole  bool        // see reportWhole
 	isSimulated   bool        // it can send notes
+	countStops    func() int  // see TopicStops; nil outside of the simulator
 	caller        Caller
 	versions      map[string]string // by value
 	readsVersions bool              // an answer to a read has had the field of the key version
@@ -59,7 +61,7 @@ func (c *client) carryOut(op operation, deadline time.Time) report {
 	for ; !c.Redis && c.setUp < len(c.Setup); c.setUp++ {
 		asked, first := c.asked(), op
 		first.Server = asked[c.setupFails%len(asked)].Name
-		if r := c.ask(c.Setup[c.setUp], first, deadline); r.Is != answered {
+		if r := c.ask(c.Setup[c.setUp].asPreparation(), first, deadline); r.Is != answered {
 			c.setupFails++
 			if r.Advice != "" && !r.last.asksForLogin() {
 				r.Advice = "Each client sends the setup. If this answer means that it is done, list it under ok in that request, beside the status of a success"
@@ -242,10 +244,16 @@ func (c *client) exchange(r Request, op operation, at target, deadline time.Time
 		request.URL, request.Host = at.location, at.host
 	}
 	if op.stream != nil {
-		a, err = op.stream.exchangeHTTP(connection, request, at.Name)
-		return a, true, err
+		request.Header.Del("Accept-Encoding") // a server that compresses may hold events back
 	}
-	a, err = exchangeHTTP(connection, request)
+	response, err := send(connection, request, c.watchStops())
+	switch {
+	case err != nil:
+	case op.stream != nil && response.StatusCode < http.StatusMultipleChoices:
+		a, err = op.stream.readHTTP(connection, response, at.Name)
+	default:
+		a, err = answerOf(response, request)
+	}
 	return a, true, err
 }
 

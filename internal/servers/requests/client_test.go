@@ -144,6 +144,10 @@ func TestAnswersOfHTTP(t *testing.T) {
 		{Request{Result: List}, "200 a\r\nb", `["a","b"] from n1`},
 		{Request{Result: List, Rules: rules(Missing, 404)}, "404 gone", `null from n1`},
 		{Request{Result: Nothing}, "204 ", `null from n1`},
+		{Request{Result: Nothing}, "202 ", "unknown at n1: n1 answers 202. The status 202 says"},
+		{Request{Result: Value}, "202 later", "unknown at n1"},
+		{Request{Result: Truth, Field: "did"}, `202 {"did": true}`, "unknown at n1"},
+		{Request{Result: Nothing, Rules: rules(Success, 200, 202)}, "202 ", `null from n1`},
 		{Request{Result: Nothing, Rules: rules(Missing, 404)}, "404 page", "unknown at n1: n1 answers 404 page. No rule covers this answer. The method or the path"},
 		{Request{Result: Removal, Rules: rules(Missing, 404)}, "404 gone", `null from n1`},
 		{Request{Result: Nothing}, "500 leadership lost", "unknown at n1: n1 answers 500 leadership lost. No rule covers this answer. If it always means that the request has failed, add error = [\"leadership lost\"]"},
@@ -463,5 +467,16 @@ func TestReportsSayWhatCannotBeChecked(t *testing.T) {
 	}
 	if end := get(withRedis(t, "+"+long+"\r\n"), "n1"); !end.OwnError {
 		t.Errorf("%+v", end)
+	}
+}
+
+func TestAServerNeedOnlyAcceptASetup(t *testing.T) {
+	for want, setup := range map[string]Request{"unknown at n1": {}, "failed at n1: setup": {Rules: rules(Success, 200)}} {
+		b := withHTTP(t, "202 later")
+		setup.Words = Words("PUT /bucket")
+		b.Setup = []Request{setup}
+		if got := b.do(Request{Words: Words("PUT /")}, ""); !strings.HasPrefix(got, want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }

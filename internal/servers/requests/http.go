@@ -89,23 +89,10 @@ func inJSON(text string) string {
 	return string(quoted[1 : len(quoted)-1])
 }
 
-// exchangeHTTP sends a request, and reads the answer.
-func exchangeHTTP(c net.Conn, request *http.Request) (answer, error) {
-	response, err := send(c, request)
-	if err != nil {
-		return answer{}, err
-	}
-	return answerOf(response, request)
-}
-
 // send returns the response to a request, without reading its body.
-func send(c net.Conn, request *http.Request) (*http.Response, error) {
+func send(c net.Conn, request *http.Request, hasStopped stopWatch) (*http.Response, error) {
 	sendErr := request.Write(c) // a server may answer before it has read all
-	in := bufio.NewReader(c)
-	response, err := http.ReadResponse(in, request)
-	for err == nil && response.StatusCode < http.StatusOK {
-		response, err = http.ReadResponse(in, request)
-	}
+	response, err := readResponse(bufio.NewReader(c), request, hasStopped)
 	if err != nil {
 		return nil, errors.Join(sendErr, err)
 	}

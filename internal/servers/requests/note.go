@@ -8,7 +8,11 @@ const (
 	TopicVersion   Topic = iota // a value, a space, and its version
 	TopicResponder              // the server of the next response
 	TopicResponse               // its number is the status
+	TopicStops                  // the reply is a number that changes when a server stops
 )
+
+// Wanted is the reply to a note whose like the simulator wants again.
+const Wanted = 1
 
 // reportWhole notes a response, as long as the simulator wants them.
 func (c *client) reportWhole(server string, a *answer, err error) {
@@ -19,5 +23,5 @@ func (c *client) reportWhole(server string, a *answer, err error) {
 	if a.null {
 		text = "nil"
 	}
-	c.reportsWhole = note(TopicResponder, 0, server) && note(TopicResponse, a.status, text)
+	c.reportsWhole = note(TopicResponder, 0, server) == Wanted && note(TopicResponse, a.status, text) == Wanted
 }

@@ -6,9 +6,9 @@ import (
 )
 
 // note calls native.Config.Note.
-func note(topic Topic, number int, text string) (wanted bool) {
+func note(topic Topic, number int, text string) (reply int) {
 	const simReport, kindOfNote = 509, 64 // as in the packages abi and native
 	result, _, _ := syscall.RawSyscall6(simReport,
 		uintptr(unsafe.Pointer(unsafe.StringData(text))), uintptr(len(text)), kindOfNote+uintptr(topic), uintptr(number), 0, 0)
-	return result == 1
+	return int(result)
 }

@@ -2,4 +2,4 @@
 
 package requests
 
-func note(Topic, int, string) bool { return false } // the program runs only on Linux
+func note(Topic, int, string) int { return 0 } // the program runs only on Linux

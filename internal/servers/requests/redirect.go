@@ -85,9 +85,12 @@ func (r Request) moved(a answer, toAnother bool) bool {
 
 var hostName = regexp.MustCompile(`\b(\d+\.\d+\.\d+\.\d+|n\d+)\b`)
 
+// HostsIn returns the words of a text that can be the name or the address of a server.
+func HostsIn(text string) []string { return hostName.FindAllString(text, -1) }
+
 // namedIn returns the first of some servers that a text names, or else the first of them.
 func namedIn(text string, servers []Server) (server Server, found bool) {
-	for _, host := range hostName.FindAllString(text, -1) {
+	for _, host := range HostsIn(text) {
 		if at := slices.IndexFunc(servers, func(s Server) bool { return s.Name == host || s.Address == host }); at >= 0 {
 			return servers[at], true
 		}

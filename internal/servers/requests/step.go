@@ -22,7 +22,7 @@ const (
 
 // doStep returns the exit code.
 func (c *client) doStep() int {
-	end := c.ask(c.Step.Request, operation{Server: c.Step.Server, values: c.Values}, time.Now().Add(c.Step.Timeout))
+	end := c.ask(c.Step.Request.asPreparation(), operation{Server: c.Step.Server, values: c.Values}, time.Now().Add(c.Step.Timeout))
 	if end.Is == answered {
 		fmt.Println(end.last.text)
 		return 0

@@ -1,6 +1,7 @@
 package requests
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
@@ -8,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"strings"
 	"time"
 )
@@ -42,16 +44,8 @@ func (s *stream) exchangeGRPC(caller Caller, connection net.Conn, call Call, ser
 	return end.answer(), end.Sent, end.Err
 }
 
-// exchangeHTTP returns the last message. The body has documents of JSON, or server-sent events.
-func (s *stream) exchangeHTTP(connection net.Conn, request *http.Request, server string) (answer, error) {
-	request.Header.Del("Accept-Encoding") // a server that compresses may hold events back
-	response, err := send(connection, request)
-	if err != nil {
-		return answer{}, err
-	}
-	if response.StatusCode >= http.StatusMultipleChoices {
-		return answerOf(response, request)
-	}
+// readHTTP returns the last message. The body has documents of JSON, or server-sent events.
+func (s *stream) readHTTP(connection net.Conn, response *http.Response, server string) (answer, error) {
 	a := answer{status: response.StatusCode, header: &response.Header}
 	if response.ContentLength < 0 && s.request.meaning(a) == Success {
 		s.endOperation(report{Is: answered, Server: server})
@@ -66,7 +60,7 @@ func (s *stream) exchangeHTTP(connection net.Conn, request *http.Request, server
 	for {
 		m, err := next()
 		if _, isPlainText := errors.AsType[*json.SyntaxError](err); isPlainText {
-			return s.endWithText(a, m.text)
+			return s.endWithText(a, connection, m.rest)
 		}
 		if err == io.EOF {
 			return a, nil
@@ -82,14 +76,27 @@ func (s *stream) exchangeHTTP(connection net.Conn, request *http.Request, server
 	}
 }
 
-// endWithText takes the rest of a body that is not JSON. It needs a rule, because it could hide events.
-func (s *stream) endWithText(a answer, text string) (answer, error) {
-	a.text = strings.TrimSpace(text)
-	if means := s.request.meaning(a); means == Success || means == "" {
-		return a, OwnError{fmt.Errorf("the message %.140q is not JSON: if it is an error, list a part of it under error. "+
-			"A feed must have JSON, or the Content-Type text/event-stream", a.text)}
+// endWithText takes the rest of a body that is not JSON. It needs a rule, because it could hide events. The server may keep the
+// connection open, so it reads only until a rule fits, or nothing more comes.
+func (s *stream) endWithText(a answer, connection net.Conn, rest io.Reader) (answer, error) {
+	const longestWait = time.Second
+	_ = connection.SetReadDeadline(time.Now().Add(longestWait)) // the next read sees its error
+	in := bufio.NewReader(io.LimitReader(rest, maxAnswerBytes))
+	var text string
+	for {
+		line, err := in.ReadString('\n')
+		text += line
+		a.text = strings.TrimSpace(text)
+		switch means := s.request.meaning(a); {
+		case means != Success && means != "":
+			return a, nil
+		case err == io.EOF, errors.Is(err, os.ErrDeadlineExceeded):
+			return a, OwnError{fmt.Errorf("the message %.140q is not JSON: if it is an error, list a part of it under error. "+
+				"A feed must have JSON, or the Content-Type text/event-stream", a.text)}
+		case err != nil: // the listed part may be cut off
+			return a, err
+		}
 	}
-	return a, nil
 }
 
 // streamMessage is a document of JSON, or a server-sent event.
@@ -97,6 +104,7 @@ type streamMessage struct {
 	text       string
 	sse        map[string]string // the fields of a server-sent event, or nil
 	inheritsID bool              // its id is that of the event before it
+	rest       io.Reader         // with an error of JSON: the body from this message on
 }
 
 // messageReader returns the next whole message.
@@ -119,8 +127,8 @@ func documentsOf(body io.Reader) messageReader {
 		var document json.RawMessage
 		err := in.Decode(&document)
 		if err != nil {
-			document, _ = io.ReadAll(in.Buffered()) // it is in memory
+			return streamMessage{rest: io.MultiReader(in.Buffered(), body)}, err
 		}
-		return streamMessage{text: string(document)}, err
+		return streamMessage{text: string(document)}, nil
 	}
 }

@@ -114,3 +114,19 @@ func TestARedirectWithinAStreamRepeatsNoEvent(t *testing.T) {
 		}
 	}
 }
+
+func TestAListedWordCountsAnywhereInAPlainError(t *testing.T) {
+	long := "watch ended: " + strings.Repeat("rpc error, ", 1000)
+	for text, isListed := range map[string]bool{long + "compacted": true, "no more\n" + long + "\ncompacted": true, long + "gone": false} {
+		b := withHTTP(t, `200 {"v":"a","at":1}`+text)
+		s := &stream{ctx: t.Context(), next: 1}
+		s.request = Request{Words: []string{"GET", "/watch"}, Rules: rules(Compacted, "compacted")}
+		s.request.Extras.Events = &EventFields{Value: "v", Position: "at"}
+		var last Watched
+		s.tell = func(w Watched) { last = w }
+		b.poll(operation{Server: "n1", stream: s, values: map[string]string{}}, time.Minute)
+		if last.Compacted != isListed || last.OwnError == isListed {
+			t.Errorf("%.20q: got %+v", text, last)
+		}
+	}
+}

@@ -54,6 +54,8 @@ type Request struct {
 	// Enums has each rule for a code of gRPC again, with the spelling of the file as its Part. A reply can have it as a value.
 	Enums  []Rule `json:",omitempty"`
 	Extras Extras `json:"-"`
+
+	mayEndLater bool // see asPreparation
 }
 
 // Result is what an operation must return to the model.

@@ -5,8 +5,10 @@ package workload
 
 import (
 	"slices"
+	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/history"
 	"raftsim/internal/servers/messages"
 	"raftsim/internal/servers/support"
@@ -40,6 +42,15 @@ func (r *Request) Name() string { return r.begun.Name }
 
 // Reason returns the error of a request that has ended without a response.
 func (r *Request) Reason() string { return r.begun.Reason }
+
+// Redirect returns the history.Operation.Redirect of such a request.
+func (r *Request) Redirect() string { return r.begun.Redirect }
+
+// Took returns the length of a request that has ended.
+func (r *Request) Took() time.Duration { return r.begun.Ended.Sub(r.begun.Began) }
+
+// Client returns the client that has begun a request.
+func (r *Request) Client() sim.ProcID { return stage.ClientBase + sim.ProcID(r.begun.ClientID) }
 
 // Evidence points to a request that has begun.
 func (r *Request) Evidence() checker.Evidence {

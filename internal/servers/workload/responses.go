@@ -16,6 +16,9 @@ import (
 func (c *client) takeError(o *history.Operation, m *messages.Message) {
 	w := c.workload
 	o.Response = m.Response
+	if len(m.Redirects) > 0 {
+		o.Redirect = m.Redirects[0].Answer + " " + m.Redirects[0].Location
+	}
 	if m.Operator {
 		w.operatorErrors.add(o.Reason, o.Reason)
 		c.ownError = "" // it repeats one for as long as that holds

@@ -20,7 +20,9 @@ type Config struct {
 	// Timer is the kind of the events with which the stack wakes itself. The machine passes them to Wake.
 	Timer uint8
 	// Sent is called at the end of each write to another machine. It may end the process. It may be nil.
-	Sent    func(to sim.ProcID)
+	Sent func(to sim.ProcID)
+	// Dials is called at the start of each connection of TCP, with 0 for an address without a machine. It may be nil.
+	Dials   func(to sim.ProcID)
 	Limited linux.LimitationListener
 
 	// SendBuffer is the first size, in bytes, of the send buffer of a connection with another machine. 0 stands for the largest.
@@ -211,6 +213,9 @@ func (s *Stack) transmit(to sim.ProcID, p *packet) {
 
 // nextDial returns the number of a new dial.
 func (s *Stack) nextDial(to netip.AddrPort) uint32 {
+	if s.config.Dials != nil {
+		s.config.Dials(s.locate(to.Addr()))
+	}
 	s.dials[to]++
 	return s.dials[to]
 }
