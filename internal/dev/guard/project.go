@@ -203,7 +203,7 @@ var table = []room{
 	{name: "raft/vfs/osfs", floor: 6, imports: []string{"raft/vfs"}},
 
 	{name: "internal/crash/dump", floor: 6, imports: []string{"internal/crash/panicstack"}},
-	{name: "internal/crash/logs", floor: 6, imports: []string{"internal/crash/dump"}},
+	{name: "internal/crash/logs", floor: 6, imports: []string{"internal/crash/dump", "internal/crash/panicstack"}},
 	{name: "internal/bundle", floor: 6, imports: []string{"internal/run/origin", "internal/run/realfile", "internal/engine/program", "sim"}},
 
 	// The engine runs programs on the simulated Linux. Package native never builds one.
