@@ -33,6 +33,10 @@ type Case struct {
 	Search      []byte    `json:"search,omitempty"`     // what the campaign remembers of its search for this case
 	Needs       *Needs    `json:"needs,omitempty"`      // nil if the case is not small, or from an earlier version
 	Stuck       bool      `json:"stuck,omitempty"`      // the finding is an exit, after which the cluster does not recover
+	// From is the ID of a case of runtime 1, which a release up to 2ea5a254 has carried over to this one. New cases have none.
+	From string `json:"carried_from,omitempty"`
+	// IsOfWebAssembly says that no command can run the case. Only a History sets it.
+	IsOfWebAssembly bool `json:"-"`
 	// Fingerprint is nil unless the case was stored for it. Such a further case is a whole run without an explanation.
 	Fingerprint *fingerprint.Fingerprint `json:"fingerprint,omitempty"`
 	// Lost says which rare log lines of a further case the small case lacks.
@@ -90,6 +94,7 @@ func (s *Store) Cases(night string) (cases []Case, skipped []Skipped) {
 			skipped = append(skipped, d.skips()...)
 		}
 	}
+	markCarriedOver(slices.Collect(maps.Values(found))...)
 	slices.SortFunc(folders, oldestFirst)
 	best := shelf{}
 	for _, d := range folders {
@@ -127,7 +132,7 @@ func (s *Store) CasesOf(identity string) (cases []Case) {
 			}
 		})
 	}
-	sortCases(all)
+	markCarriedOver(all)
 	for _, c := range all {
 		cases = append(cases, c.Case)
 	}
@@ -139,6 +144,27 @@ type storedCase struct {
 	Case
 	record string
 	whole  bool // its seed file is readable
+
+	isCarriedOver bool // another case has it as From
+}
+
+// hasRuntime2 cannot rely on the build alone, because builds with runtime 2 have also stored cases of runtime 1.
+func (c *storedCase) hasRuntime2() bool { return c.Build.hasRuntime2() && !c.isCarriedOver }
+
+// markCarriedOver takes the cases of all nights. It sets isCarriedOver, and sorts each list.
+func markCarriedOver(nights ...[]storedCase) {
+	originals := make(map[string]bool)
+	for _, cases := range nights {
+		for _, c := range cases {
+			originals[c.From] = c.From != ""
+		}
+	}
+	for _, cases := range nights {
+		for i := range cases {
+			cases[i].isCarriedOver = originals[cases[i].ID]
+		}
+		sortCases(cases)
+	}
 }
 
 // isRunOf reports whether another case comes from the same seed.
@@ -147,7 +173,7 @@ func (c *Case) isRunOf(other Case) bool { return c.Scenario == other.Scenario &&
 // smallerFirst prefers a finished search at the same size, and then a case with a page. A case of runtime 1 has most likely
 // lost its run, so only further cases come after it.
 func smallerFirst(a, b storedCase) int {
-	byKind := cmp.Or(trueFirst(!a.IsFurther(), !b.IsFurther()), trueFirst(a.Build.hasRuntime2(), b.Build.hasRuntime2()))
+	byKind := cmp.Or(trueFirst(!a.IsFurther(), !b.IsFurther()), trueFirst(a.hasRuntime2(), b.hasRuntime2()))
 	return cmp.Or(byKind, cmp.Compare(a.Size, b.Size), trueFirst(a.Shrunk, b.Shrunk), trueFirst(a.Page != "", b.Page != ""))
 }
 
@@ -163,7 +189,7 @@ func trueFirst(a, b bool) int {
 }
 
 // cases returns the cases of the night that matter, smallest first. Among cases with the same
-// finding, build, entry, needs and fingerprint, it ends with the first whose seed file is readable, and with the first
+// finding, build, entry, needs, original and fingerprint, it ends with the first whose seed file is readable, and with the first
 // such case that has a page.
 func (d *folder) cases() (cases []storedCase) {
 	var all []storedCase
@@ -174,13 +200,13 @@ func (d *folder) cases() (cases []storedCase) {
 	}
 	sortCases(all)
 	type group struct {
-		identity, build, known, needs string
-		page, further                 bool
-		fingerprint                   fingerprint.Fingerprint
+		identity, build, known, needs, from string
+		page, further                       bool
+		fingerprint                         fingerprint.Fingerprint
 	}
 	have := make(map[group]bool)
 	for _, c := range all {
-		key := group{identity: c.Identity, build: c.Build.key(), known: c.Known, needs: c.Needs.String(), page: c.Page != ""}
+		key := group{identity: c.Identity, build: c.Build.key(), known: c.Known, needs: c.Needs.String(), from: c.From, page: c.Page != ""}
 		if c.IsFurther() {
 			key.further, key.fingerprint = true, *c.Fingerprint
 		}

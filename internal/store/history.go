@@ -151,6 +151,8 @@ type Finding struct {
 	Growth *Growth
 
 	Naming int // the Tally.Naming of its first night
+
+	IsOfWebAssembly bool // it was last seen in a WebAssembly program, which no command can run
 }
 
 // FurtherCase is a whole run of a finding that may show another bug than Finding.Case.

@@ -118,6 +118,7 @@ func (p *pruner) cases(c *contents) error {
 	for _, k := range c.cases {
 		b := p.shelf[k.Identity]
 		listed := slices.ContainsFunc(slices.Concat(b.small, b.runs), func(o storedCase) bool { return o.record == k.record })
+		listed = listed || k.From != "" // only this record tells that its original has runtime 1
 		needed[k.record] = listed || !k.whole || slices.Contains([]string{b.smallest.record, b.latest.record, b.viewed.record, b.counted.record}, k.record) || !c.tallied(&k.Case)
 	}
 	var records, others []file

@@ -114,6 +114,12 @@ func (s *Store) contents() ([]*contents, []Skipped) {
 	}
 	all = slices.DeleteFunc(all, func(c *contents) bool { return c == nil })
 	slices.SortFunc(all, func(a, b *contents) int { return oldestFirst(a.folder, b.folder) })
+	var cases [][]storedCase
+	for _, c := range all {
+		c.markWebAssembly()
+		cases = append(cases, c.cases)
+	}
+	markCarriedOver(cases...)
 	return all, skipped
 }
 

@@ -73,7 +73,6 @@ type track struct {
 	wasOpen     bool                // a night has shown one of those names, and it was not fixed
 	rates       map[ratedRuns]rate  // see growth.go
 	hadFormer   bool                // an earlier version gave it another identity
-	webAssembly bool                // it was last seen in a WebAssembly program
 }
 
 // blame notes that a build has the bug.
@@ -342,7 +341,7 @@ func (t *track) miss(c *contents) {
 		if p.Build.programs() == "" { // it may be any build
 			continue
 		}
-		if t.webAssembly && !p.ranWebAssembly() {
+		if t.IsOfWebAssembly && !p.RanWebAssembly() {
 			t.Lacking = append(t.Lacking, lacksWebAssembly)
 			continue
 		}

@@ -36,7 +36,7 @@ func (a *app) nextCommand(s *campaign.Summary, f *campaignFlags) string {
 // nextForFinding returns the one command for a finding, or the zero value.
 func (a *app) nextForFinding(k campaign.Kept, f *campaignFlags) campaign.Command {
 	command := func(name, file string) campaign.Command {
-		if f.night != nil && name != "shrink" { // the report names the copy in the store; shrink would write beside it
+		if f.night != nil && name != "shrink" { // the report names the copy in the store; the small case belongs beside the file of --out
 			file = cmp.Or(f.night.FileOf(k.Identity, k.Scenario, k.Seed), file)
 		}
 		return campaign.Command{What: name, Line: a.Program() + " " + name + " " + campaign.Quoted(file)}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/run/realfile"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/tools/campaign"
 )
@@ -32,6 +33,9 @@ func (c *covering) check(cmd *cobra.Command) error {
 		return fmt.Errorf("--cover %s: must be a file, not a folder", c.profile)
 	} else if info, err := os.Stat(filepath.Dir(c.profile)); err != nil || !info.IsDir() {
 		return fmt.Errorf("--cover %s: the folder %s does not exist", c.profile, filepath.Dir(c.profile))
+	}
+	if err := realfile.CheckOutsideStores(c.profile); err != nil {
+		return fmt.Errorf("--cover %w", err)
 	}
 	return c.checkContent()
 }

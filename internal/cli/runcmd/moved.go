@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/exit"
 	"raftsim/internal/cli/interrupt"
 	"raftsim/internal/cli/layout"
+	"raftsim/internal/cli/usage"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
@@ -34,8 +34,11 @@ func (a *app) findMoved(path string, file *scenarios.SeedFile, r *campaign.Repla
 		return "", err
 	}
 	campaign.CountSimilar(ctx, shrink.Config{Catalogue: a.Catalogue(), Workers: f.workers}, found)
-	name := strings.TrimSuffix(path, ".seed") + "-moved.seed"
-	written, _, res, err := campaign.WriteSmallest(a.Catalogue(), []*shrink.Result{found}, filepath.Clean(name), false, a.Hints(found.Case.Scenario), f.hang)
+	stem, err := usage.StemBeside(path)
+	if err != nil {
+		return "", err
+	}
+	written, _, res, err := campaign.WriteSmallest(a.Catalogue(), []*shrink.Result{found}, filepath.Clean(stem+"-moved.seed"), false, a.Hints(found.Case.Scenario), f.hang)
 	if errors.Is(err, campaign.ErrNotReplayed) {
 		return "", exit.With(exit.NotDeterministic, fmt.Errorf("%s: %w", path, err))
 	}

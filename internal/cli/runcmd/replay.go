@@ -101,6 +101,9 @@ an older search.
 If two runs of a file differ, the code under test is not deterministic. Then the
 report says where they differ, and the exit code is 4.
 
+A store never changes. For one of its cases, the similar run and the result of
+--measure go into the folder ` + usage.SeedFolder + `.
+
 With several files, the exit code is the first of 130, 70, 2, 4, 1, 3 and 0 that
 applies to one of them. After Ctrl-C (130), the other files are not replayed.
 

@@ -79,7 +79,7 @@ number, unless --force is given.
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVarP(&f.out, "out", "o", "", "write the small case to `FILE` (default: FILE-small.seed beside it)")
+	flags.StringVarP(&f.out, "out", "o", "", "write the small case to `FILE` (default: FILE-small.seed beside it; for a case of a store, in "+usage.SeedFolder+")")
 	flags.StringVar(&f.rule, "rule", "", "the broken `RULE` to keep, like LC/missing-commitment (default: the signature of the run)")
 	flags.StringVar(&f.fewest, "fewest", usage.FewestDisturbances, "`WHAT` to minimise: disturbances (faults), or deliveries (the messages that arrive before the violation)")
 	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs; 0 for one per core")
@@ -97,7 +97,10 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 		return err
 	}
 	if f.out == "" {
-		stem := strings.TrimSuffix(path, ".seed")
+		stem, err := usage.StemBeside(path)
+		if err != nil {
+			return err
+		}
 		f.out = strings.TrimSuffix(stem, campaign.SmallSuffix) + campaign.SmallSuffix + ".seed"
 	}
 	if err := usage.CheckWritable("--out", f.out); err != nil {

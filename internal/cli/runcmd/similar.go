@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"raftsim/internal/cli/interrupt"
 	"raftsim/internal/cli/layout"
 	"raftsim/internal/cli/usage"
+	"raftsim/internal/run/realfile"
 	"raftsim/internal/run/recordfile"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/tools/campaign"
@@ -108,14 +110,28 @@ func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Rep
 	if text = share.Into(text); lacksTests {
 		text = scenarios.WithTests(text, found.Tests)
 	}
-	if err == nil {
-		err = campaign.WriteFile(path, text, true)
+	if err != nil {
+		return err
 	}
+	written, err := writeMeasured(path, text)
 	if err == nil {
 		file.Expect.Similar = share
-		a.Note(fmt.Sprintf("%s: %v similar runs fail. The file now records that.", path, share))
+		a.Note(fmt.Sprintf("%s: %v similar runs fail. %s now records that.", path, share, written))
 	}
 	return err
+}
+
+// writeMeasured replaces a seed file, or writes a copy if the file belongs to a store. It returns the words for the result.
+func writeMeasured(path string, text []byte) (string, error) {
+	if realfile.StoreOf(path) == "" {
+		return "The file", campaign.WriteFile(path, text, true)
+	}
+	stem, err := usage.StemBeside(path)
+	if err != nil {
+		return "", err
+	}
+	copied, err := campaign.WriteNew(filepath.Dir(stem), filepath.Base(stem), func(string) ([]byte, error) { return text, nil })
+	return "A store never changes its files, so the copy " + copied, err
 }
 
 // doubts returns sentences about what the similar runs of a replay leave open, and about the way to an answer.

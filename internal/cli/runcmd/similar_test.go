@@ -1,9 +1,12 @@
 package runcmd
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"raftsim/internal/store"
 	"raftsim/sim"
 )
 
@@ -17,5 +20,26 @@ func TestOnlyALostGapNeedsANewSearch(t *testing.T) {
 		if got := idleText(v, idle); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", name, got)
 		}
+	}
+}
+
+func TestMeasureWritesACopyOfAStoredCase(t *testing.T) {
+	t.Chdir(t.TempDir())
+	s, err := store.Create("store")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	c := store.Case{Night: "a"}
+	if err := s.AddCase(&c, []byte("stored"), nil); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := writeMeasured(s.Path(c.File), []byte("measured")); err != nil {
+		t.Fatal(err)
+	}
+	stored, _ := s.ReadFile(c.File)
+	copied, _ := os.ReadFile(filepath.Join("simrun-out", filepath.Base(c.File)))
+	if string(stored) != "stored" || string(copied) != "measured" {
+		t.Errorf("the store has %q, and the copy %q", stored, copied)
 	}
 }

@@ -123,7 +123,11 @@ func (a *app) export(cmd *cobra.Command, name string, f *exportFlags) error {
 	}
 	_, err := os.Stat(filepath.Dir(f.out))
 	makesFolder := f.golang && errors.Is(err, os.ErrNotExist)
-	if f.out != "" && !makesFolder {
+	if makesFolder {
+		if err := usage.CheckOutsideStores("--out", f.out); err != nil {
+			return err
+		}
+	} else if f.out != "" {
 		if err := usage.CheckTarget("--out", f.out); err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@
 package showcmd
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/cli/exit"
+	"raftsim/internal/cli/usage"
 	"raftsim/internal/report/bugreport"
 	"raftsim/internal/run/machinecopy"
 	"raftsim/internal/tools/campaign"
@@ -32,7 +34,7 @@ func (a *app) exportFolder(cmd *cobra.Command, name string, f *exportFlags) erro
 	}
 	collector := machinecopy.NewCollector(moments...)
 	collector.Report = bugreport.Files
-	if err := collector.Check(f.folder); err != nil {
+	if err := cmp.Or(usage.CheckOutsideStores("--folder", f.folder), collector.Check(f.folder)); err != nil {
 		return err
 	}
 	rec, err := a.namedRecord(cmd, name, f.seed, f.set, f.hang, collector.Events)

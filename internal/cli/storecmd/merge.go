@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/cli/exit"
 	"raftsim/internal/cli/layout"
 	"raftsim/internal/cli/target"
+	"raftsim/internal/cli/usage"
 	"raftsim/internal/store"
 	"raftsim/sim"
 )
@@ -69,7 +70,7 @@ type skippedFile struct {
 }
 
 func (a *app) merge(dirs []string, out string, expect store.Expect) error {
-	if err := expect.Check(); err != nil {
+	if err := cmp.Or(expect.Check(), usage.CheckOutsideStores("--out", out)); err != nil {
 		return err
 	}
 	r := mergeReport{Command: "merge", LeftOut: []string{}, Reasons: []string{}}

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -90,22 +89,6 @@ func formatOfFile(path string) string {
 	return console.Text
 }
 
-// checkReportFile refuses a place at which the report cannot be, or would damage the store.
-func checkReportFile(path string, s *store.Store) error {
-	if path == "" {
-		return nil
-	}
-	folder, _ := filepath.Abs(filepath.Dir(path))
-	if nights, err := os.Stat(s.Path("nights")); err == nil {
-		for _, above := range []string{folder, filepath.Dir(folder)} {
-			if info, err := os.Stat(above); err == nil && os.SameFile(info, nights) {
-				return fmt.Errorf("--out %s: only campaigns write to this folder: use a name like %s", path, s.Path("report"+filepath.Ext(path)))
-			}
-		}
-	}
-	return usage.CheckTarget("--out", path)
-}
-
 func isStore(dir string) bool {
 	s, err := store.Open(dir)
 	if err == nil {
@@ -115,6 +98,11 @@ func isStore(dir string) bool {
 }
 
 func (a *app) reportStores(dirs []string, f *reportFlags) error {
+	if f.out != "" {
+		if err := usage.CheckTarget("--out", f.out); err != nil {
+			return err
+		}
+	}
 	var stores []*store.Store
 	var place *nightreport.Place
 	for _, dir := range slices.Backward(dirs) { // links prefer the first store
@@ -123,9 +111,6 @@ func (a *app) reportStores(dirs []string, f *reportFlags) error {
 			return err
 		}
 		defer s.Close()
-		if err := checkReportFile(f.out, s); err != nil {
-			return err
-		}
 		stores = append(stores, s)
 		place = &nightreport.Place{
 			Store: dir, Files: s.Files(), From: filepath.Dir(f.out), Next: place,

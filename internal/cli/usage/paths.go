@@ -5,13 +5,43 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
+
+	"raftsim/internal/run/realfile"
 )
+
+// SeedFolder is the usual folder for new seed files.
+const SeedFolder = "simrun-out"
+
+// StemBeside returns the start of the name for a file that a command makes from a seed file: its path without ".seed". A store
+// takes no such file, so the name for one of its cases is in SeedFolder, which StemBeside then creates.
+func StemBeside(seedFile string) (string, error) {
+	stem := strings.TrimSuffix(seedFile, ".seed")
+	if realfile.StoreOf(filepath.Dir(seedFile)) == "" {
+		return stem, nil
+	}
+	if err := realfile.CheckOutsideStores(SeedFolder); err != nil {
+		return "", err
+	}
+	return filepath.Join(SeedFolder, filepath.Base(stem)), os.MkdirAll(SeedFolder, 0o755)
+}
+
+// CheckOutsideStores refuses a file or a folder that would change a store.
+func CheckOutsideStores(flag, path string) error {
+	if err := realfile.CheckOutsideStores(path); err != nil {
+		return fmt.Errorf("%s %w", flag, err)
+	}
+	return nil
+}
 
 // CheckFolder refuses a folder that cannot be made or written to. It removes every folder and file
 // that it creates for this test.
 func CheckFolder(flag, path string) error {
 	if path == "" {
 		return fmt.Errorf("%s: must be the name of a folder", flag)
+	}
+	if err := CheckOutsideStores(flag, path); err != nil {
+		return err
 	}
 	there := filepath.Clean(path)
 	for {
@@ -35,7 +65,7 @@ func CheckFolder(flag, path string) error {
 	return os.Remove(probe)
 }
 
-// CheckTarget refuses a file whose folder is not there.
+// CheckTarget refuses a file whose folder is not there, or belongs to a store.
 func CheckTarget(flag, path string) error {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return fmt.Errorf("%s %s: it is a folder", flag, path)
@@ -43,7 +73,7 @@ func CheckTarget(flag, path string) error {
 	if info, err := os.Stat(filepath.Dir(path)); err != nil || !info.IsDir() {
 		return fmt.Errorf("%s %s: folder %s does not exist", flag, path, filepath.Dir(path))
 	}
-	return nil
+	return CheckOutsideStores(flag, path)
 }
 
 // CheckWritable refuses a file whose folder takes no new file. A long search must not end with

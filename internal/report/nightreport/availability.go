@@ -37,7 +37,7 @@ func availability(plans []store.PlanResult, words []store.Word, p Place) *Availa
 		a.Succeeded += answered
 		a.Outage.Keep(counts.Outage)
 		if a.Outage.Length > 0 && counts.Outage == a.Outage {
-			a.View = p.viewCommand(a.Outage, &plan.Plan, words)
+			a.View = p.viewCommand(a.Outage, plan, words)
 		}
 	}
 	if a.Operations == 0 {
@@ -70,9 +70,9 @@ func flagsOf(plan *store.Plan, words []store.Word) (flags []string, ok bool) {
 }
 
 // viewCommand returns the command that shows the run of an outage, or "" if no command is safe to paste.
-func (p Place) viewCommand(o evidence.Outage, plan *store.Plan, words []store.Word) string {
-	flags, ok := flagsOf(plan, words)
-	if !ok { // the built-in Raft has scenarios with the same names
+func (p Place) viewCommand(o evidence.Outage, plan *store.PlanResult, words []store.Word) string {
+	flags, ok := flagsOf(&plan.Plan, words)
+	if !ok || plan.RanWebAssembly() { // the built-in Raft has scenarios with the same names
 		return ""
 	}
 	call := []string{p.Program}

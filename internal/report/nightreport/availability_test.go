@@ -25,7 +25,7 @@ func TestAvailability(t *testing.T) {
 		t.Errorf("an older store: %q, %q", o.Availability, o.ViewOutage)
 	}
 
-	ofServers := &store.Plan{Build: store.Build{Hash: "1", Servers: "1"}}
+	ofServers := &store.PlanResult{Plan: store.Plan{Build: store.Build{Hash: "1", Servers: "1"}}}
 	for _, w := range []store.Word{{Name: "2", Doc: "--cluster=."}, {Name: "1", Doc: "--cluster=.\n--out=/etc"}, {Name: "1", Doc: "--cluster=.\n--server-arg"}} {
 		w.Group = store.GroupFlags
 		if got := place.viewCommand(evidence.Outage{Scenario: "mixed"}, ofServers, []store.Word{w}); got != "" {
@@ -33,7 +33,7 @@ func TestAvailability(t *testing.T) {
 		}
 	}
 
-	if got := place.viewCommand(evidence.Outage{Scenario: "mixed", Seed: 1}, new(store.Plan), nil); got != "simrun view mixed --seed 1" {
+	if got := place.viewCommand(evidence.Outage{Scenario: "mixed", Seed: 1}, new(store.PlanResult), nil); got != "simrun view mixed --seed 1" {
 		t.Errorf("for the built-in Raft: %s", got)
 	}
 

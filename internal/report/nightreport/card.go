@@ -252,6 +252,9 @@ func (f *Finding) facts() (all []Fact) {
 	default:
 		add("case", "the whole run; it was not shrunk")
 	}
+	if f.isOfWebAssembly {
+		add("program", "WebAssembly, which raftsim no longer runs: write a cluster.toml for it, and search with a new store")
+	}
 	for i, c := range f.Others {
 		add(fmt.Sprint("case ", i+2), "needs other faults or operations: %s", c.Needs)
 	}

@@ -50,11 +50,12 @@ type Finding struct {
 	Replays  []store.Replay     `json:"replays,omitempty"`       // of stored cases, in the night
 	Commands []campaign.Command `json:"commands"`
 
-	earlier     []string // see store.Finding
-	expired     string   // the place of an entry that no longer accepts it
-	backIn      string   // the night in which it was last back again
-	rateNights  uint64   // in which it was seen since it was new or back again
-	knownBefore string   // see store.Case.KnownBefore
+	earlier         []string // see store.Finding
+	expired         string   // the place of an entry that no longer accepts it
+	backIn          string   // the night in which it was last back again
+	rateNights      uint64   // in which it was seen since it was new or back again
+	knownBefore     string   // see store.Case.KnownBefore
+	isOfWebAssembly bool     // see store.Finding
 }
 
 // Seen is a night and its build.
@@ -78,6 +79,7 @@ type Case struct {
 	scenario, seed     string   // of the run from which the case comes
 	stuck              bool     // see store.Case.Stuck
 	brief              []string // see store.Case.Brief
+	isOfWebAssembly    bool     // see store.Case
 }
 
 // states are in the order of a report.
@@ -113,7 +115,7 @@ func finding(from *store.Finding, last *store.Night, p Place) Finding {
 		earlier: from.Earlier, Detail: from.Detail,
 		RateHits: from.Hits, RateRuns: from.Runs, First: Seen(from.First), Last: Seen(from.Last), FixedIn: Seen(from.FixedIn),
 		Clean: from.Clean, Needed: from.Needed, Lacking: from.Lacking, Scenarios: from.Scenarios, Replays: from.Replays, Commands: []campaign.Command{},
-		GoneIn: Seen(from.GoneIn), Changed: from.Changed, UpgradedIn: from.UpgradedIn,
+		GoneIn: Seen(from.GoneIn), Changed: from.Changed, UpgradedIn: from.UpgradedIn, isOfWebAssembly: from.IsOfWebAssembly,
 	}
 	for _, night := range from.Nights {
 		f.Runs = night.Runs // the last one stays
@@ -130,11 +132,15 @@ func finding(from *store.Finding, last *store.Night, p Place) Finding {
 	}
 	if from.Hits > 0 {
 		f.Scenario, f.Seed = from.Scenario, scenarios.FormatSeed(from.Seed)
+	}
+	if from.Hits > 0 && !from.IsOfWebAssembly {
 		f.Commands = p.seedCommands(from.Scenario, from.Seed, from.Set)
 	}
 	if f.Case = p.caseOf(from.Case); f.Case != nil {
 		f.Detail = cmp.Or(from.Case.Detail, f.Detail) // it fits the explanation and the commands
-		f.Commands = p.caseCommands(f.Case)
+		if !f.Case.isOfWebAssembly {
+			f.Commands = p.caseCommands(f.Case)
+		}
 		if from.Case.Night == last.Name { // a later night can have another known list
 			f.knownBefore = from.Case.KnownBefore
 		}
@@ -142,17 +148,24 @@ func finding(from *store.Finding, last *store.Night, p Place) Finding {
 	for i := range from.Others {
 		if c := p.caseOf(&from.Others[i]); c != nil {
 			f.Others = append(f.Others, *c)
-			f.Commands = append(f.Commands, p.command(fmt.Sprint("case ", len(f.Others)+1), "explain", c))
+			f.explainLast(p, c)
 		}
 	}
 	for _, further := range from.Further {
 		if c := p.caseOf(&further.Case); c != nil {
 			c.Differs = further.Differs
 			f.Further = append(f.Further, *c)
-			f.Commands = append(f.Commands, p.command(fmt.Sprint("case ", len(f.Others)+len(f.Further)+1), "explain", c))
+			f.explainLast(p, c)
 		}
 	}
 	return f
+}
+
+// explainLast adds the command for the last of Others and Further.
+func (f *Finding) explainLast(p Place, c *Case) {
+	if !c.isOfWebAssembly {
+		f.Commands = append(f.Commands, p.command(fmt.Sprint("case ", len(f.Others)+len(f.Further)+1), "explain", c))
+	}
 }
 
 // caseOf returns nil for nil, and if the store lacks the seed file.
@@ -161,7 +174,7 @@ func (p Place) caseOf(from *store.Case) *Case {
 		return nil
 	}
 	c := &Case{Size: from.SizeWords, Shrunk: from.Shrunk, Explanation: from.Explanation, Needs: from.Needs, stuck: from.Stuck, brief: from.Brief}
-	c.Origin = origin.Parse(from.Origin)
+	c.Origin, c.isOfWebAssembly = origin.Parse(from.Origin), from.IsOfWebAssembly
 	c.scenario, c.seed = from.Scenario, scenarios.FormatSeed(from.Seed)
 	if c.File, c.fileLink = p.locate(from.File); c.File == "" {
 		return nil

@@ -20,7 +20,11 @@ func ReadUpTo(path string, bytes int64) ([]byte, error) {
 }
 
 // Publish lets write fill a temporary file beside path, and then lets name give it that path. So the file is never there in part.
+// It refuses a path that would change a store.
 func Publish(path string, write func(io.Writer) error, name func(draft, path string) error) error {
+	if err := CheckOutsideStores(path); err != nil {
+		return err
+	}
 	draft, err := os.OpenFile(filepath.Join(filepath.Dir(path), ".simrun-"+rand.Text()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if err != nil {
 		return err

@@ -347,7 +347,7 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 		c.Brief = append(c.Brief, strings.TrimSpace(c.remark))
 	}
 	c.Origin = origin.OfScenarios(cat, c.Scenario).String()
-	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil
+	c.Size, c.Explanation, c.Commands, c.From = sizeOf(c, res), "", nil, ""
 	isExit := v.Property == checker.Crash && summary.HarmOf(v.Signature()) != summary.WrongData
 	c.Needs, c.Stuck = s.needs(c), !c.IsFurther() && isExit && s.stuck(c, res)
 	if !hangs(c.Identity) && !c.IsFurther() && !c.isUnconfirmed && !isCostly {
