@@ -50,7 +50,7 @@ type Expect struct {
 	Program string
 	// Identity is that of the violation, see checker.Violation.Identity. Files of older programs have none.
 	Identity string
-	// Cause is the identity of its missing sync, or "".
+	// Cause is the identity of its missing sync or its race, or "".
 	Cause string
 	// Test is checker.Violation.Test. Files of older programs have none.
 	Test string
@@ -469,7 +469,7 @@ func (p *fileParser) parseExpect() (e Expect, err error) {
 			e.Architecture = sim.Printable(strings.TrimSpace(name))
 		}
 		// After a person has changed the signature, the comment is out of date.
-		if cause, ok := strings.CutPrefix(strings.TrimSpace(line), causeComment); ok && strings.HasPrefix(cause, " DUR/") {
+		if cause, ok := strings.CutPrefix(strings.TrimSpace(line), causeComment); ok && (strings.HasPrefix(cause, " DUR/") || strings.HasPrefix(cause, " RACE/")) {
 			e.Cause = strings.TrimSpace(cause)
 		}
 		identity, ok := strings.CutPrefix(strings.TrimSpace(line), findingComment)

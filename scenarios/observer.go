@@ -17,6 +17,12 @@ type RunObserver interface {
 // halter is a RunObserver that can stop runs. Beside gets RunOptions.Stop, and returns its replacement.
 type halter interface{ Beside(sim.Stopper) sim.Stopper }
 
+// shaper is a RunObserver that changes the configuration of each run, and its outcome.
+type shaper interface {
+	Configure(*contract.Config)
+	Conclude(*contract.Outcome)
+}
+
 // Observed returns a catalogue with the same scenarios, whose runs have o as their only observer.
 func (c *Catalogue) Observed(o RunObserver) *Catalogue {
 	observed := *c

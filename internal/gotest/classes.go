@@ -144,7 +144,8 @@ func (f *Flags) exemptsTiming() bool {
 func (w *world) exemptTiming(o *contract.Outcome) error {
 	c, all := w.currentCase(), slices.Clone(o.Violations)
 	for i, v := range all {
-		if v.Rule != ruleFailed || timesIn(all[:i], v) > 0 {
+		isOnlyShown := w.config.NoCauses && v.HasIdentity(w.config.Until) // its seed file says that it counts
+		if v.Rule != ruleFailed || timesIn(all[:i], v) > 0 || isOnlyShown {
 			continue
 		}
 		e := w.system.newExperiment(v, all, w.config.Bounds.Stop)

@@ -217,6 +217,9 @@ func Cause(v checker.Violation) string {
 	if race := briefRace(v.Race); race != "" {
 		return "The failure goes away without this hold: " + race + "."
 	}
+	if name := OfTrials(v); name != "" && m.Call == "" { // see Recall
+		return "Its seed file names the cause " + sim.Printable(name) + "."
+	}
 	if m.Identity == "" {
 		return ""
 	}

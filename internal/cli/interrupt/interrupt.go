@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"raftsim/internal/run/abandon"
 	"raftsim/sim"
 )
 
@@ -41,9 +42,8 @@ func ClosedTerminal() []os.Signal {
 
 // SoonAfter stops runs a moment after a context is done. Short runs and their reports end before that.
 func SoonAfter(ctx context.Context) sim.Stopper {
-	const grace = 2 * time.Second // CI systems kill a job some seconds later
 	later, cancel := context.WithCancel(context.Background())
-	context.AfterFunc(ctx, func() { time.AfterFunc(grace, cancel) })
+	context.AfterFunc(ctx, func() { time.AfterFunc(abandon.Grace, cancel) })
 	return untilDone{later}
 }
 

@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/document"
 	"raftsim/internal/cli/exit"
+	"raftsim/internal/cli/interrupt"
 	"raftsim/internal/cli/layout"
 	"raftsim/internal/cli/target"
 	"raftsim/internal/cli/usage"
@@ -105,7 +106,7 @@ func (r *rebuiltReplays) replay(ctx context.Context, folder func(string) (string
 	var out bytes.Buffer
 	con := console.New(r.app.Name(), &out, io.Discard)
 	con.SetFormat(console.JSON)
-	there := &app{Console: con, Target: target.New(con, cat, target.Program{})}
+	there := &app{Console: con, Target: target.New(con, cat, target.Program{}), stopped: interrupt.Stopper(ctx)}
 	flags := &replayFlags{similarFlags: r.search, measure: r.measure, hang: campaign.DefaultHang}
 	if err = there.replayAll([]string{file}, flags); err == nil && r.measure {
 		var measured *scenarios.SeedFile

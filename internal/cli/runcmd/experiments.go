@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"raftsim/internal/cli/console"
@@ -11,6 +12,7 @@ import (
 	"raftsim/internal/cli/interrupt"
 	"raftsim/internal/cli/runtext"
 	"raftsim/internal/report/status"
+	"raftsim/internal/run/abandon"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/further"
 	"raftsim/internal/tools/campaign"
@@ -31,12 +33,13 @@ type singleRun struct {
 	// save writes the seed file of the failure, and returns its path or "". It may be nil.
 	save func(*scenarios.Result) string
 
-	main    *scenarios.Case
-	owner   further.Owner
-	ctx     context.Context // from the announcement on, it ends with an interrupt
-	work    *further.Work   // nil before that
-	release func()
-	isOpen  bool // see MayBeKnown
+	main     *scenarios.Case
+	owner    further.Owner
+	ctx      context.Context // from the announcement on, it ends with an interrupt
+	work     *further.Work   // nil before that
+	release  func()
+	isHalted atomic.Bool // an interrupt is some time ago, so the runs stop in their middle
+	isOpen   bool        // see MayBeKnown
 }
 
 // supervise makes the runs of the command those of r, until end is called.
@@ -54,7 +57,8 @@ func (a *app) supervise(r *singleRun, c *scenarios.Case) (end func()) {
 		}
 		return r.owner.Begin(r.ctx, r.name, limit)
 	})
-	restore := a.Substitute(supervised)
+	isHalted := func() bool { return r.isHalted.Load() || a.stopped != nil && a.stopped.Stopped() }
+	restore := a.Substitute(supervised.Observed(further.Halt(isHalted)))
 	return func() {
 		r.release()
 		restore()
@@ -69,6 +73,7 @@ func (r *singleRun) announce(res *scenarios.Result) {
 	}
 	ctx, release := interrupt.Context()
 	r.ctx, r.work = ctx, r.owner.Begin(ctx, r.name, further.All)
+	stopHalting := context.AfterFunc(ctx, func() { time.AfterFunc(abandon.Grace, func() { r.isHalted.Store(true) }) })
 	file := ""
 	if r.save != nil {
 		file = r.save(res)
@@ -82,6 +87,7 @@ func (r *singleRun) announce(res *scenarios.Result) {
 	})
 	r.release = func() {
 		stop()
+		stopHalting()
 		release()
 	}
 }

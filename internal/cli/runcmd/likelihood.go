@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/cli/layout"
 	"raftsim/internal/cli/target"
 	"raftsim/internal/cli/usage"
+	"raftsim/internal/run/abandon"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/likelihood"
 	"raftsim/scenarios"
@@ -66,11 +67,13 @@ func (a *app) likelihood(path string, c likelihood.Config) error {
 	c.Catalogue, c.Case, c.Signature = a.Catalogue(), file.Case, checker.CurrentSignature(file.Expect.Signature)
 	ctx, release := interrupt.Context()
 	defer release()
-	_, err = campaign.Guarded(a.Catalogue(), file.Case, scenarios.RunOptions{Stop: interrupt.Stopper(ctx)}, campaign.DefaultHang) // it may not end
-	var r *likelihood.Result
-	if err == nil {
-		r, err = likelihood.Measure(ctx, c)
-	}
+	r, err := abandon.After(ctx, func() (*likelihood.Result, error) {
+		_, err := campaign.Guarded(a.Catalogue(), file.Case, scenarios.RunOptions{Stop: interrupt.Stopper(ctx)}, campaign.DefaultHang) // it may not end
+		if err != nil {
+			return nil, err
+		}
+		return likelihood.Measure(ctx, c)
+	})
 	switch {
 	case ctx.Err() != nil:
 		return exit.With(exit.Interrupted, fmt.Errorf("%s: interrupted", path))

@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/cli/interrupt"
 	"raftsim/internal/cli/layout"
 	"raftsim/internal/cli/usage"
+	"raftsim/internal/run/abandon"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
@@ -66,7 +67,8 @@ func (a *app) similarRun(ctx context.Context, path string, file *scenarios.SeedF
 	}
 	note := "the file lists no faults, so it has no similar runs. The bug may still be there: run a campaign, or replay a shrunk file."
 	if len(file.Case.Overrides) > 0 {
-		if found, err := shrink.Nearby(ctx, search); !errors.Is(err, shrink.ErrPasses) {
+		found, err := abandon.After(ctx, func() (*shrink.Result, error) { return shrink.Nearby(ctx, search) })
+		if !errors.Is(err, shrink.ErrPasses) {
 			return found, err
 		}
 		note = fmt.Sprintf("a search of up to %s does not find the violation either.", layout.Counted(runs, "similar run"))

@@ -47,6 +47,10 @@ type replayFlags struct {
 
 	experiments further.Limit
 
+	// These are about the current file.
+	isTold bool // its outcome is that of the one run of --story
+	isCut  bool // see explain.Shown
+
 	exempt campaign.ExemptRuns // of the files that were replayed
 	tested []string            // by them
 }
@@ -121,7 +125,7 @@ had no effect are left out, so keep the original file after a fix.`,
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&f.trace, "trace", false, "print one line per event, and the log output of your code (to stderr with --format json)")
-	flags.BoolVar(&f.story, "story", false, "print the run as a story: sentences and pictures of the logs, up to the last broken rule, or whole with -v (to stderr with --format json)")
+	flags.BoolVar(&f.story, "story", false, "print the run as a story: sentences and pictures of the logs, up to the violation and without experiments, or whole with -v (to stderr with --format json)")
 	flags.StringVar(&f.explicit, "explicit", "", "write a seed file to `FILE` that has a line for every fault")
 	flags.BoolVar(&f.force, "force", false, "let --explicit replace a file with other content")
 	flags.StringVar(&f.stopAt, "stop-at", "", "wait for a debugger before this `STEP`: a number from a trace, or violation")
@@ -276,27 +280,14 @@ func (a *app) replay(path string, f *replayFlags) (*document.Report, error) {
 	f.hang = a.HangFor(file, f.hang)
 	single := &singleRun{name: path, limit: f.experiments, known: f.known, own: file.Expect.Identity}
 	defer a.supervise(single, file.Case)()
-	var o scenarios.RunOptions
-	hang := f.hang
-	if f.stopAt != "" {
-		hang = 0 // debugging takes as long as it takes
-	}
-	t, err := a.listen(file.Case, f.trace, f.story, f.stopAt, file.Expect.Signature, f.hang, &o)
+	r, err := a.ownRun(path, file, f)
 	if err != nil {
-		return nil, err
-	}
-	r, err := f.known.Replay(a.Catalogue(), file, o, hang)
-	if err != nil {
-		t.stop()
-		return nil, err
-	}
-	if err := exit.Unwritten(t.end()); err != nil {
-		return nil, err
+		return nil, cmp.Or(single.interrupted(), err)
 	}
 	if !target.IsAsRecorded(r) {
 		a.NoteOtherBuild(path, file)
 	}
-	if r.Outcome != campaign.Reproduced || f.measure || f.explicit != "" { // further runs follow
+	if !f.isTold && r.Outcome != campaign.Reproduced || f.measure || f.explicit != "" { // further runs follow
 		single.announce(r.Result)
 	}
 	own := *r // r can become the result of a similar run
@@ -306,7 +297,7 @@ func (a *app) replay(path string, f *replayFlags) (*document.Report, error) {
 	if failed == nil {
 		failed = a.measureFile(path, file, r, f)
 	}
-	if failed == nil {
+	if failed == nil && !f.isTold {
 		moved, failed = a.findMoved(path, file, r, f)
 	}
 	a.SetCode(replayCode(r.Outcome))
@@ -314,7 +305,7 @@ func (a *app) replay(path string, f *replayFlags) (*document.Report, error) {
 	// Another digest means that the code has changed, or that it is not deterministic.
 	confirms := r.Result.Verdict == scenarios.Violation || !r.Unstated && !a.several
 	isPlainRun := r.Result == own.Result && len(r.Result.Known) == 0 // neither a similar run nor --known has replaced it
-	if !r.SameDigest && confirms && isPlainRun && single.next(r.Result, "confirming its failure") {
+	if !r.SameDigest && confirms && !f.isTold && isPlainRun && single.next(r.Result, "confirming its failure") {
 		var err error
 		_, diverged, err = single.confirm(r.Result, f.hang)
 		failed = errors.Join(failed, err)
@@ -332,7 +323,7 @@ func (a *app) replay(path string, f *replayFlags) (*document.Report, error) {
 	}
 	failed = a.After(cmp.Or(failed, single.interrupted()))
 	var advice []string
-	if !a.several {
+	if !a.several && !f.isTold {
 		advice = a.SetupAdvice(file.Case, r.Result, f.hang)
 	}
 	report, err := a.reportReplay(path, written, file, r, f, diverged, advice)
@@ -340,6 +331,35 @@ func (a *app) replay(path string, f *replayFlags) (*document.Report, error) {
 		report.Problem = failed.Error()
 	}
 	return report, errors.Join(err, failed)
+}
+
+// ownRun makes the run of a file, and prints its trace or its story.
+func (a *app) ownRun(path string, file *scenarios.SeedFile, f *replayFlags) (*campaign.Replayed, error) {
+	f.isTold, f.isCut = false, false
+	needsWholeRun := f.trace || f.stopAt != "" || a.Verbose() || f.measure || f.explicit != ""
+	if f.story && !needsWholeRun {
+		r, shown, err := a.replayStory(file, f.known, f.hang)
+		if r != nil || err != nil {
+			f.isTold, f.isCut = true, shown.IsCut
+			a.NoteRecalledCause(path, file, shown)
+			return r, err
+		}
+	}
+	var o scenarios.RunOptions
+	t, err := a.listen(file.Case, f.trace, f.story && needsWholeRun, f.stopAt, file.Expect.Signature, f.hang, &o)
+	if err != nil {
+		return nil, err
+	}
+	hang := f.hang
+	if f.stopAt != "" {
+		hang = 0 // debugging takes as long as it takes
+	}
+	r, err := f.known.Replay(a.Catalogue(), file, o, hang)
+	if err != nil {
+		t.stop()
+		return nil, err
+	}
+	return r, exit.Unwritten(t.end())
 }
 
 // findingOf returns the identity that a replay is about: one of the seed file's rule, if the run breaks it
@@ -414,7 +434,10 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	if err != nil {
 		return nil, err
 	}
-	doubts := slices.Concat(a.olderCount(file, r), a.doubts(file, r), knownInReplay(r), goneCode(r), olderName(file, r), a.otherOrigin(file, r))
+	if f.isCut { // it has not come to the later faults
+		r.Gone, r.Missed, r.Unasked = nil, 0, 0
+	}
+	doubts := slices.Concat(a.olderCount(file, r), a.doubts(file, r), knownInReplay(r), goneCode(r), olderName(file, r), a.otherOrigin(file, r, f.isCut))
 	var commands []campaign.Command
 	switch { // suggest the explicit file for the next command
 	case written != "":
@@ -473,7 +496,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	runtext.Diverged(w, diverged)
 	if !a.Quiet() && !a.several {
 		layout.Tested(w, "  ", a.Tested(file.Case.Scenario))
-		a.writeReplayFigures(w, file, r, diverged != nil)
+		a.writeReplayFigures(w, file, r, diverged != nil, f.isCut)
 		layout.Notes(w, "  ", document.RunNotes(r.Result))
 	}
 	if a.Verbose() {
@@ -493,7 +516,11 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	return nil, exit.Unwritten(w.Flush())
 }
 
-func (a *app) writeReplayFigures(w io.Writer, file *scenarios.SeedFile, r *campaign.Replayed, diverged bool) {
+func (a *app) writeReplayFigures(w io.Writer, file *scenarios.SeedFile, r *campaign.Replayed, diverged, isCut bool) {
+	if isCut { // the digest and the later faults would differ from the recorded ones
+		fmt.Fprintf(w, "  the run was stopped at this finding, after %d steps and %s of virtual time\n", r.Result.Steps, r.Result.Virtual)
+		return
+	}
 	writeRunFigures(w, r.Result)
 	switch {
 	case r.SameDigest:
@@ -572,7 +599,7 @@ func olderName(file *scenarios.SeedFile, r *campaign.Replayed) []string {
 }
 
 // otherOrigin returns a sentence if a seed file is from other source or tools than this build.
-func (a *app) otherOrigin(file *scenarios.SeedFile, r *campaign.Replayed) []string {
+func (a *app) otherOrigin(file *scenarios.SeedFile, r *campaign.Replayed, isCut bool) []string {
 	then, now := origin.OfSeedFile(file), a.Origin(file.Case.Scenario)
 	isKeptCase := a.several && a.Code() == exit.Pass && then.Native == now.Native // it is always from an older commit
 	switch {
@@ -583,7 +610,7 @@ func (a *app) otherOrigin(file *scenarios.SeedFile, r *campaign.Replayed) []stri
 			text += " They differ in " + strings.Join(parts, " and ") + ", which can change the run."
 		}
 		return []string{text}
-	case then.Changed && !r.SameDigest && !r.Unstated:
+	case then.Changed && !r.SameDigest && !r.Unstated && !isCut:
 		return []string{"The file and this build are from " + now.Short() + ", but their changes can differ."}
 	}
 	return nil

@@ -91,12 +91,12 @@ func (a *app) run(scenario string, f *runFlags) error {
 	var res *scenarios.Result
 	if f.twice {
 		if res, err = campaign.Twice(a.Catalogue(), c, f.hang); err != nil {
-			return err
+			return cmp.Or(single.interrupted(), err)
 		}
 	}
 	if res == nil || f.trace || f.story {
 		if res, err = a.traced(c, f.trace, f.story, f.hang); err != nil {
-			return err
+			return cmp.Or(single.interrupted(), err)
 		}
 	}
 	a.SetCode(exit.OfVerdict(res.Verdict))
@@ -148,10 +148,15 @@ func (a *app) runCase(scenario string, f *runFlags) (*scenarios.Case, error) {
 	return campaign.Case(a.Catalogue(), scenario, f.parsed, f.set)
 }
 
-// traced runs a case, with one line per event if trace, and with what it means for people if story.
-func (a *app) traced(c *scenarios.Case, trace, story bool, hang time.Duration) (*scenarios.Result, error) {
+// traced runs a case, with one line per event if trace, and with what it means for people if hasStory.
+func (a *app) traced(c *scenarios.Case, trace, hasStory bool, hang time.Duration) (*scenarios.Result, error) {
+	if hasStory && !trace {
+		s := new(story)
+		res, err := campaign.Guarded(a.Catalogue(), c, s.options(), hang)
+		return res, a.tell(s, res, err)
+	}
 	o := scenarios.RunOptions{CheckOnce: true}
-	t, err := a.listen(c, trace, story, "", "", hang, &o)
+	t, err := a.listen(c, trace, hasStory, "", "", hang, &o)
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ package runcmd
 import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/target"
+	"raftsim/sim"
 )
 
 // app is the state of one command.
@@ -12,4 +13,5 @@ type app struct {
 	*target.Target
 	several bool              // seed files are replayed
 	broken  map[string]uint64 // by rule: how many of them break it
+	stopped sim.Stopper       // of the command that has called this one; may be nil
 }

@@ -25,6 +25,7 @@ import (
 	"raftsim/internal/cli/runtext"
 	"raftsim/internal/cli/target"
 	"raftsim/internal/cli/usage"
+	"raftsim/internal/run/abandon"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
@@ -46,6 +47,9 @@ type shrinkFlags struct {
 // usualSearchTime is the default of the flag --time.
 const usualSearchTime = 2 * time.Minute
 
+// usualSearchRuns is about what a search for real servers needs.
+const usualSearchRuns = 100
+
 // NewShrink returns the command shrink.
 func NewShrink(con *console.Console, t *target.Target) *cobra.Command {
 	a := &app{Console: con, Target: t}
@@ -58,6 +62,10 @@ func NewShrink(con *console.Console, t *target.Target) *cobra.Command {
 A search that finishes has the same result each time, with any number of workers.
 If --time, --runs or Ctrl-C (exit code 130) cuts it short, the smallest case so
 far is written, and the result has the command that goes on with that file.
+
+Apart from the build, the command ends within --time, a tenth more, and the run
+that has begun. The search gets up to 70 % of it. If the time is too short for
+five runs, the command writes nothing, and the exit code is 3.
 
 The small file is replayed from scratch before it is written. If it does not
 show the violation, the smallest earlier case that does is written instead. If
@@ -84,7 +92,7 @@ number, unless --force is given.
 	flags.StringVar(&f.fewest, "fewest", usage.FewestDisturbances, "`WHAT` to minimise: disturbances (faults), or deliveries (the messages that arrive before the violation)")
 	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs; 0 for one per core")
 	flags.Uint64Var(&f.runs, "runs", 0, "stop after `N` runs, made one at a time (0 for no limit); for real servers and Go tests, an N below 10 counts as 10; the runs of --passing are extra")
-	flags.DurationVar(&f.time, "time", usualSearchTime, "end the search after this long; 0 for no limit, which is the default with --runs; after a search that is cut short, the similar runs may take as long again")
+	flags.DurationVar(&f.time, "time", usualSearchTime, "end after this long, with all runs and experiments; 0 for no limit, which is the default with --runs")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up if the run of FILE takes longer (exit code 70); 0 for no limit")
 	flags.BoolVar(&f.force, "force", false, "replace a file with other content")
 	usage.AddPassingFlag(cmd, &f.passing)
@@ -109,7 +117,7 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	if err := errors.Join(usage.NotNegative("time", f.time), usage.NotNegative("hang", f.hang)); err != nil {
 		return err
 	}
-	file, err := a.ReadSeedFile(path)
+	file, err := a.OpenSeedFile(path, true)
 	if err != nil {
 		return err
 	}
@@ -122,78 +130,117 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	}
 	ctx, release := interrupt.Context(interrupt.ClosedTerminal()...)
 	defer release()
+	return a.shrinkFile(ctx, path, file, measure, f)
+}
+
+func (a *app) shrinkFile(ctx context.Context, path string, file *scenarios.SeedFile, measure shrink.Measure, f *shrinkFlags) error {
 	var doing atomic.Value
 	doing.Store("shrinking")
 	done := sync.OnceFunc(a.BusyWith(console.FirstSilence, func() string { return fmt.Sprint(doing.Load()) }))
 	defer done()
-	interrupted := exit.With(exit.Interrupted, fmt.Errorf("%s: interrupted during the first run: nothing was written", path))
+	_, _ = abandon.After(ctx, func() (string, error) { return a.Catalogue().BuildOf(file.Case) }) // --time is not for builds; a run reports the error
+	limits := newShrinkTime(f.time)
+	defer a.Substitute(limits.supervised(ctx, a.Catalogue()))()
 	f.hang = a.HangFor(file, f.hang)
-	first, err := campaign.Guarded(a.Catalogue(), file.Case, scenarios.RunOptions{Stop: interrupt.Stopper(ctx), NoRemarks: true}, f.hang)
+	from, search, err := a.firstRun(ctx, path, file, limits, f)
 	if ctx.Err() != nil {
-		return interrupted
+		return exit.With(exit.Interrupted, fmt.Errorf("%s: interrupted during the first run: nothing was written", path))
 	} else if err != nil {
-		return err
-	}
-	isOwnRule := f.rule == file.Expect.Signature
-	campaign.Rename(file, first.Violations)
-	if isOwnRule {
-		f.rule = file.Expect.Signature
-	}
-	identity := a.findingToKeep(path, file, first, f.rule)
-	if identity != "" && !strings.HasPrefix(identity, f.rule) { // an earlier version gave it another rule
-		f.rule, _ = checker.SplitIdentity(identity)
-	}
-	notes, err := a.LogNotes(ctx, file, f.passing, f.hang)
-	if err != nil {
 		return err
 	}
 	searchRuns, similarRuns := campaign.SplitRuns(a.Catalogue(), file.Case.Scenario, f.runs)
-	searchWorkers := f.workers
+	search.Workers, search.Runs, search.Time, search.Fewest = f.workers, searchRuns, limits.ofSearch(), measure
 	if f.runs > 0 {
-		searchWorkers = 1
+		search.Workers = 1
 	}
-	var found []*shrink.Result
-	last := ""
-	res, err := shrink.Do(ctx, shrink.Config{
-		Catalogue: campaign.WithoutRemarks(a.Catalogue()), Case: file.Case, Signature: f.rule, Identity: identity,
-		Workers: searchWorkers, Runs: searchRuns, Time: f.time, Fewest: measure,
-		Tried: func(runs uint64) { doing.Store(f.progress(runs)) },
-		Improved: func(r *shrink.Result) {
-			found = append(found, r)
-			if text := r.After.String(); text != last {
-				last = text
-				layout.Wrap(a.Err(), "", "  ", fmt.Sprintf("%d runs: %s", r.Runs, text))
-			}
-		},
-	})
+	search.Tried = func(runs uint64) { doing.Store(f.progress(runs)) }
+	found, err := a.smallerCases(ctx, search)
 	switch {
-	case err != nil && ctx.Err() != nil:
-		return interrupted
+	case len(found) == 0 && ctx.Err() != nil:
+		return exit.With(exit.Interrupted, fmt.Errorf("%s: interrupted before the search found a smaller case: nothing was written", path))
 	case errors.Is(err, shrink.ErrPasses):
 		return exit.With(exit.Inconclusive, fmt.Errorf("%s: %w", path, err))
-	case err != nil:
+	case err != nil && ctx.Err() == nil:
 		return err
 	}
+	res := found[len(found)-1]
 	end := f.endOf(res, ctx.Err() != nil, searchRuns)
 	doing.Store("checking the smallest case")
-	counting := ctx
-	if !res.Whole && f.time > 0 { // a large case has costly runs, and the search that goes on counts them again
-		counting, release = context.WithTimeout(ctx, f.time)
-		defer release()
-	}
+	counting, release := limits.until(ctx, endOfSimilar)
+	defer release()
 	campaign.CountSimilar(counting, shrink.Config{Catalogue: a.Catalogue(), Workers: f.workers, Runs: similarRuns}, res)
-	from := original{path: path, run: first, notes: notes}
-	res, err = a.writeSmallest(&from, append(found, res), f)
+	limits.experimentsEnd.Store(endOfChecks)
+	closing, release := limits.closing(ctx)
+	defer release()
+	res, err = abandon.After(closing, func() (*shrink.Result, error) { return a.writeSmallest(from, found, f) })
 	done()
-	if errors.Is(err, campaign.ErrNotReplayed) {
+	switch {
+	case err != nil && errors.Is(err, closing.Err()):
+		return exit.With(exit.Interrupted, fmt.Errorf("%s: interrupted, and the run of the smallest case is long: nothing was written", path))
+	case errors.Is(err, campaign.ErrNotReplayed):
 		return exit.With(exit.NotDeterministic, fmt.Errorf("%s: %w", path, err))
-	} else if err != nil {
+	case err != nil:
 		return err
-	}
-	if ctx.Err() != nil {
+	case ctx.Err() != nil:
 		a.SetCode(exit.Interrupted)
 	}
-	return a.reportShrunk(&from, res, end, f)
+	return a.reportShrunk(from, res, end, f)
+}
+
+// firstRun replays the file, and returns the search for its finding, without limits.
+func (a *app) firstRun(ctx context.Context, path string, file *scenarios.SeedFile, limits *shrinkTime, f *shrinkFlags) (*original, shrink.Config, error) {
+	isOwnRule := f.rule == file.Expect.Signature
+	r, err := abandon.After(ctx, func() (*campaign.Replayed, error) {
+		return campaign.Replay(a.Catalogue(), file, scenarios.RunOptions{Stop: interrupt.Stopper(ctx), NoRemarks: true}, f.hang)
+	})
+	if err != nil {
+		return nil, shrink.Config{}, err
+	}
+	maySearch := limits.endFirstRun()
+	if !target.IsAsRecorded(r) {
+		a.NoteOtherBuild(path, file)
+	}
+	if !maySearch {
+		err = fmt.Errorf("%s: one run takes %s, so --time %v is too short, and nothing was written: give --time %v", path,
+			layout.Rounded(limits.run), f.time, max(usualSearchTime, (usualSearchRuns*limits.run).Round(time.Minute)))
+		return nil, shrink.Config{}, exit.With(exit.Inconclusive, err)
+	}
+	if isOwnRule { // the replay can give it a newer name
+		f.rule = file.Expect.Signature
+	}
+	identity := a.findingToKeep(path, file, r.Result, f.rule)
+	if identity != "" && !strings.HasPrefix(identity, f.rule) { // an earlier version gave it another rule
+		f.rule, _ = checker.SplitIdentity(identity)
+	}
+	passing, release := limits.until(ctx, endOfPassing)
+	defer release()
+	notes, err := abandon.After(ctx, func() (scenarios.LogNotes, error) { return a.LogNotes(passing, file, f.passing, f.hang) })
+	if f.passing > 0 && passing.Err() != nil && ctx.Err() == nil {
+		a.Note(fmt.Sprintf("--passing: --time %v is too short for these runs", f.time))
+	}
+	search := shrink.Config{Catalogue: campaign.WithoutRemarks(a.Catalogue()), Case: file.Case, Signature: f.rule, Identity: identity}
+	return &original{path: path, run: r.Result, notes: notes}, search, err
+}
+
+// smallerCases makes a search, and returns its results from the largest to the smallest. A run without an end loses none of them.
+func (a *app) smallerCases(ctx context.Context, search shrink.Config) ([]*shrink.Result, error) {
+	var lock sync.Mutex
+	var found []*shrink.Result
+	search.Improved = func(r *shrink.Result) {
+		lock.Lock()
+		defer lock.Unlock()
+		if text := r.After.String(); len(found) == 0 || text != found[len(found)-1].After.String() {
+			layout.Wrap(a.Err(), "", "  ", fmt.Sprintf("%d runs: %s", r.Runs, text))
+		}
+		found = append(found, r)
+	}
+	res, err := abandon.After(ctx, func() (*shrink.Result, error) { return shrink.Do(ctx, search) })
+	lock.Lock()
+	defer lock.Unlock()
+	if err != nil {
+		return slices.Clone(found), err
+	}
+	return append(found, res), nil
 }
 
 // progress says how far the search is.

@@ -3,7 +3,6 @@ package runcmd
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -77,8 +76,7 @@ func (a *app) findBroken(t *lineTracer, c *scenarios.Case, hang time.Duration) e
 	} else if err != nil {
 		return err
 	}
-	t.broken = res.Violations
-	slices.SortStableFunc(t.broken, func(a, b checker.Violation) int { return cmp.Compare(a.Step, b.Step) })
+	t.broken = byStep(res.Violations)
 	return nil
 }
 

@@ -45,6 +45,9 @@ func NewExplain(con *console.Console, t *target.Target) *cobra.Command {
 broke the rule. FILE is a seed file, or a record from export --record. Shrink a
 seed file first: then the explanation is short.
 
+The command makes one run, which ends at the violation, and no experiment. A cause
+such as a missing sync is the one that the seed file has.
+
 Of many events, the diagram shows only the most relevant ones. --format json has
 all events.
 
@@ -83,18 +86,18 @@ func (a *app) runToExplain(path string, hang time.Duration, passing uint64) (exp
 	if err := a.Catalogue().CheckRepeats(file.Case.Scenario, "explain"); err != nil {
 		return explained{}, err
 	}
-	if campaign.MayNeedLines(file) {
-		_, _ = campaign.Replay(a.Catalogue(), file, scenarios.RunOptions{}, a.HangFor(file, hang)) // the recorded run reports an error
-	}
 	notes, err := a.LogNotes(context.Background(), file, passing, a.HangFor(file, hang))
 	if err != nil {
 		return explained{}, err
 	}
-	expect := file.Expect
-	if passing > 0 {
-		expect.Program = "" // the new passing runs name the current build
-	}
-	r, err := recordOfFile(a.Catalogue(), file.Case, expect, &record.Writer{Without: explain.Unread}, a.HangFor(file, hang))
+	r, shown, err := explain.OneRun(a.Catalogue(), file, func(cat *scenarios.Catalogue, f *scenarios.SeedFile) (*record.Record, error) {
+		expect := f.Expect
+		if passing > 0 {
+			expect.Program = "" // the new passing runs name the current build
+		}
+		return recordOfFile(cat, f.Case, expect, &record.Writer{Without: explain.Unread}, a.HangFor(file, hang))
+	})
+	a.NoteRecalledCause(path, file, shown)
 	if err == nil {
 		campaign.AddNotes(r, notes)
 		campaign.RenameByRecord(file, r)

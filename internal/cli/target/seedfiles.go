@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/run/recordfile"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/explain"
 	"raftsim/scenarios"
 )
 
@@ -85,4 +86,11 @@ func (t *Target) HangFor(file *scenarios.SeedFile, hang time.Duration) time.Dura
 		return forStuckTests
 	}
 	return hang
+}
+
+// NoteRecalledCause is for a run that shows the cause of its file without an experiment. Another build can have another cause.
+func (t *Target) NoteRecalledCause(path string, file *scenarios.SeedFile, shown explain.Shown) {
+	if shown.HasCause && shown.IsCut && t.cat.OtherBuild(file) {
+		t.console.Note(path + ": the cause is the one that another build has written into the file. A plain replay looks for it again.")
+	}
 }

@@ -188,7 +188,7 @@ var table = []room{
 	{name: "internal/tools/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/campaign"}},
 	{name: "internal/report/status", floor: 5, imports: []string{"sim"}},
 	{name: "internal/run/further", floor: 5, imports: []string{"sim"}},
-	{name: "internal/run/realfile internal/run/redact internal/run/tether", floor: 5},
+	{name: "internal/run/abandon internal/run/realfile internal/run/redact internal/run/tether", floor: 5},
 	{name: "internal/run/origin", floor: 5, imports: []string{"internal/engine/program", "sim", "scenarios"}},
 	{name: "internal/report/summary", floor: 5, imports: []string{"sim", "checker", "internal/check/evidence", "internal/check/names", "internal/report/wrap", "internal/run/stage"}},
 	{name: "internal/tools/bisect", floor: 6, below: 6, imports: []string{"internal/tools/shrink"}},

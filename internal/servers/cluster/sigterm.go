@@ -93,7 +93,9 @@ func (n *node) endGrace() {
 // addHangs adds a violation for each killed process that could never have ended. The verdict depends on these further runs, so
 // no limit of experiments applies to them.
 func (w *world) addHangs(v *sim.Vocabulary, c contract.Config, o *contract.Outcome) error {
-	if w.overLimit || w.debugStop != nil {
+	isWanted := func(v checker.Violation) bool { return c.Until != "" && v.HasIdentity(c.Until) }
+	hasEnded := slices.ContainsFunc(o.Violations, isWanted)
+	if w.overLimit || w.debugStop != nil || hasEnded {
 		return nil
 	}
 	trials := stopTrials{world: w, vocabulary: v, config: experiments.ForFurtherRun(c), calm: map[calmKey]*calmStop{}}

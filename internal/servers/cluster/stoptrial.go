@@ -95,7 +95,7 @@ func (s *stopTrials) try(c contract.Config, server sim.ProcID, life uint64, goOn
 	w.stopFaults()
 	t := &stopTrial{node: w.node(server)}
 	goOn(t)
-	return t.err
+	return cmp.Or(t.err, w.err)
 }
 
 // noRules is a stage.Rules that never ends a run.
