@@ -13,6 +13,8 @@ type Checkpoint struct {
 	Saved   time.Time     // when the shard wrote this checkpoint; Resume does not return it
 	Next    uint64        // index of the next run; the tally has all runs before it
 	Used    time.Duration // by all attempts of the shard; it must not decrease
+	// BeforeSeeds is the part of Used before the first new seed.
+	BeforeSeeds time.Duration
 	// Ended says that the shard has nothing left to do. An interrupted shard has not ended.
 	Ended bool
 	// Code is the exit code of a campaign that could not do its work (2, 4 or 70), and Problem is
@@ -43,6 +45,7 @@ type Replay struct {
 	SamePrograms bool `json:"-"`
 	// Similar is set if a case of real servers or Go tests has lost its finding with another build.
 	Similar Similar `json:"similar,omitzero"`
+	Search  Search  `json:"search,omitzero"`
 }
 
 // Similar says how many similar runs of a case showed its finding when it was stored, and how many do now.
@@ -67,7 +70,7 @@ const (
 	Another    Outcome = "another finding" // see Replay.Shows
 	Passes     Outcome = "passes"
 	OtherPath  Outcome = "another path" // the run no longer reaches the situation
-	CannotTell Outcome = "cannot tell"  // real servers or Go tests pass, but the similar runs do not rule out luck
+	CannotTell Outcome = "cannot tell"  // the run passes, but the similar runs do not rule out luck, or have not all been made
 	Unreadable Outcome = "unreadable"
 )
 
@@ -94,7 +97,7 @@ func (r *Replay) Failure() string {
 func (s *Store) Save(c *Checkpoint) error {
 	p := part{
 		Night: c.Plan.Night, Plan: c.Plan.ID(), Of: c.Plan.Shards, Shards: []int{c.Shard}, Start: unixOf(c.Started), Saved: unixOf(c.Saved),
-		Next: c.Next, Ended: c.Ended, Used: c.Used, Tally: c.Tally, Replays: c.Replays, state: c.State,
+		Next: c.Next, Ended: c.Ended, Used: c.Used, BeforeSeeds: c.BeforeSeeds, Tally: c.Tally, Replays: c.Replays, state: c.State,
 	}
 	if c.Code != 0 {
 		p.Failures = []Failure{{Shard: c.Shard, Code: c.Code, Problem: c.Problem}}
@@ -123,7 +126,7 @@ func (s *Store) Resume(plan *Plan, shard int) (c *Checkpoint, _ []Skipped) {
 			if f.plan != id || f.shard != uint64(shard) || !d.part(f, &p) {
 				continue
 			}
-			c = &Checkpoint{Plan: *plan, Shard: shard, Started: timeOf(p.Start), Next: p.Next, Used: p.Used, Ended: p.Ended, Replays: p.Replays}
+			c = &Checkpoint{Plan: *plan, Shard: shard, Started: timeOf(p.Start), Next: p.Next, Used: p.Used, BeforeSeeds: p.BeforeSeeds, Ended: p.Ended, Replays: p.Replays}
 			var t total
 			t.add(&p)
 			c.Tally = t.sum().Tally

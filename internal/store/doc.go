@@ -27,11 +27,11 @@
 // The first line of a .dat file is "simrun store 1 KIND", where 1 is the version. The second line is
 // JSON. A checkpoint and a sum go on with five tables, and the bytes of [Checkpoint.State]. An empty
 // line ends each table. Tabs separate the fields of a row. A text with a tab, a quote or a line break
-// is quoted as in Go. Older files lack the last field of scenarios, and replays may end after the detail or after same programs.
+// is quoted as in Go. Older files lack the last field of scenarios, and replays may end at any field after the detail.
 //
 //	scenarios   passed, violated, inconclusive, failed, refused, name, cut short
 //	sightings   runs, seed, identity, scenario, known, detail
-//	replays     case, identity, scenario, outcome, shows, known, detail, same programs, the four numbers of [Similar]
+//	replays     case, identity, scenario, outcome, shows, known, detail, same programs, the four numbers of [Similar], test, [Search] as JSON
 //	counters    number, name
 //	asked       number, name
 //
@@ -54,7 +54,7 @@
 //   - Known: seen again, and it was neither gone nor fixed.
 //   - Not seen: not seen, and neither gone nor fixed.
 //   - Fixed: at its former rate p, it stayed away from 4.6/p clean runs, which a bug does with a
-//     probability of 1 %. If a stored case has reproduced it, a later replay must have happened.
+//     probability of 1 %. If a stored case has reproduced it, a later replay must have happened, and no [Search] may be pending.
 //   - Gone: the same, but only with runs whose test or client has changed ([Checks]). Runs with the former one can still fix it.
 //   - Back again: seen after it was gone or fixed. Its rate starts anew.
 //
@@ -76,7 +76,8 @@
 //   - 1: a finding was seen that no known entry accepts, or that is back again, or that is new and
 //     accepted only by a broad entry, or that is known and has grown ([Growth]).
 //   - 3: a shard is missing or has not ended, a file was skipped, no run passed, too many runs are
-//     inconclusive, a stored case has become unreadable, or earlier nights were lost. If no night was
+//     inconclusive, a stored case has become unreadable, the search for an open finding without
+//     an entry is pending, or earlier nights were lost. If no night was
 //     named, also: another night has files but no checkpoint, or the latest plan belongs to an earlier
 //     night that is not green. A report also gives 3 after an attempt, and for an old night that it was not asked for.
 package store

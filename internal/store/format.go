@@ -64,18 +64,19 @@ func decode(kind string, data []byte, v any) (rest []byte, err error) {
 
 // part has the results of some shards of a plan: a checkpoint has one shard, and a sum has several.
 type part struct {
-	Night    string        `json:"night"`
-	Plan     string        `json:"plan"`
-	Of       int           `json:"of"`     // Plan.Shards, so that a part counts even without its plan
-	Shards   []int         `json:"shards"` // ascending
-	Start    uint64        `json:"start"`
-	Saved    uint64        `json:"saved,omitempty"` // Unix time of a checkpoint, or of the latest one in a sum; older releases have none
-	Next     uint64        `json:"next,omitempty"`
-	Ended    bool          `json:"ended"`
-	Used     time.Duration `json:"used_ns"`
-	Failures []Failure     `json:"failures,omitempty"`
-	Tally    Tally         `json:"tally"`
-	Replays  []Replay      `json:"-"`
+	Night       string        `json:"night"`
+	Plan        string        `json:"plan"`
+	Of          int           `json:"of"`     // Plan.Shards, so that a part counts even without its plan
+	Shards      []int         `json:"shards"` // ascending
+	Start       uint64        `json:"start"`
+	Saved       uint64        `json:"saved,omitempty"` // Unix time of a checkpoint, or of the latest one in a sum; older releases have none
+	Next        uint64        `json:"next,omitempty"`
+	Ended       bool          `json:"ended"`
+	Used        time.Duration `json:"used_ns"`
+	BeforeSeeds time.Duration `json:"before_seeds_ns,omitempty"` // of a checkpoint
+	Failures    []Failure     `json:"failures,omitempty"`
+	Tally       Tally         `json:"tally"`
+	Replays     []Replay      `json:"-"`
 
 	// A part that was read has its counters here, and not in the maps of its tally.
 	counters, asked []count

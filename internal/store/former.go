@@ -109,7 +109,7 @@ func (m *memory) newTrack(identity string, build Build, naming int, former *trac
 		since: maps.Clone(former.since), clean: maps.Clone(former.clean), scopes: maps.Clone(former.scopes), tests: maps.Clone(former.tests),
 		proving: maps.Clone(former.proving), checks: maps.Clone(former.checks), inRuntime: former.inRuntime, work: former.work,
 	}
-	t.Identity, t.Rule, t.Nights = identity, rule, slices.Clone(former.Nights)
+	t.Identity, t.Rule, t.Nights, t.Searches = identity, rule, slices.Clone(former.Nights), nil
 	return t
 }
 

@@ -152,6 +152,10 @@ type Finding struct {
 
 	Naming int // the Tally.Naming of its first night
 
+	// IsSearched says that a Search for it is pending.
+	IsSearched bool
+	Searches   map[string]SearchedCase // by Case.ID
+
 	IsOfWebAssembly bool // it was last seen in a WebAssembly program, which no command can run
 }
 

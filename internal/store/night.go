@@ -171,7 +171,7 @@ func addReplays(all, more []Replay) []Replay {
 		at, found := slices.BinarySearchFunc(all, r, func(a, b Replay) int {
 			return cmp.Or(slices.Compare(
 				[]string{a.Identity, a.Case, string(a.Outcome), a.Shows, a.Known, a.Scenario, a.Detail},
-				[]string{b.Identity, b.Case, string(b.Outcome), b.Shows, b.Known, b.Scenario, b.Detail}), a.Similar.Now.Runs-b.Similar.Now.Runs)
+				[]string{b.Identity, b.Case, string(b.Outcome), b.Shows, b.Known, b.Scenario, b.Detail}), a.Similar.Now.Runs-b.Similar.Now.Runs, a.Search.Turns-b.Search.Turns)
 		})
 		if !found {
 			all = slices.Insert(all, at, r)

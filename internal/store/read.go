@@ -61,6 +61,7 @@ func (s *Store) History(e Expect) (*History, error) {
 		n.Gap = c.gap(nights[:i])
 		n.Verdict = judge(&n, memory.add(i, c), unread+len(c.skipped))
 		n.judgeReplays(unreadable)
+		memory.judgeSearches(c, &n.Verdict)
 		h.Nights = append(h.Nights, n)
 	}
 	if e.Night == "" {

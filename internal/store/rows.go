@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -43,10 +44,17 @@ func (p *part) appendTables(data []byte) []byte {
 	data = append(data, '\n')
 	for _, r := range p.Replays {
 		fields := []string{r.Case, r.Identity, r.Scenario, string(r.Outcome), r.Shows, r.Known, r.Detail, strconv.FormatBool(r.SamePrograms)}
-		if s := r.Similar; s != (Similar{}) || r.Test != "" {
+		hasSearch := r.Search != Search{}
+		if s := r.Similar; s != (Similar{}) || r.Test != "" || hasSearch {
 			fields = append(fields, strconv.Itoa(s.Before.Failed), strconv.Itoa(s.Before.Runs), strconv.Itoa(s.Now.Failed), strconv.Itoa(s.Now.Runs))
 		}
-		data = appendRow(data, nil, withTest(fields, r.Test)...)
+		if hasSearch {
+			search, _ := json.Marshal(r.Search) // texts and numbers cannot fail
+			fields = append(fields, r.Test, string(search))
+		} else {
+			fields = withTest(fields, r.Test)
+		}
+		data = appendRow(data, nil, fields...)
 	}
 	data = append(data, '\n')
 	for _, counts := range []map[string]uint64{t.Counters, t.Asked} {
@@ -84,7 +92,7 @@ func (p *part) readTables(data []byte) (rest []byte, err error) {
 	for in.table(); in.row(); {
 		p.Replays = append(p.Replays, Replay{
 			Case: in.text(), Identity: in.text(), Scenario: in.text(), Outcome: Outcome(in.text()), Shows: in.text(), Known: in.text(), Detail: in.text(),
-			SamePrograms: in.text() == "true", Similar: Similar{Before: in.share(), Now: in.share()}, Test: in.text(),
+			SamePrograms: in.text() == "true", Similar: Similar{Before: in.share(), Now: in.share()}, Test: in.text(), Search: in.search(),
 		})
 	}
 	p.counters, p.asked = in.counts(p.counters), in.counts(p.asked)
@@ -138,6 +146,14 @@ func (in *tables) share() Share {
 		return Share{}
 	}
 	return Share{Failed: int(in.number()), Runs: int(in.number())}
+}
+
+// search returns the zero value at the end of a row.
+func (in *tables) search() (s Search) {
+	if in.fields != "" {
+		in.bad = json.Unmarshal([]byte(in.text()), &s) != nil || in.bad
+	}
+	return s
 }
 
 type count struct {

@@ -67,6 +67,7 @@ type track struct {
 	search      int                 // Build.Search of the first runs of its rate
 	otherSearch bool                // clean runs have had another one
 	replayed    bool                // a stored case has shown it, and no replay says otherwise yet
+	pending     map[string]bool     // by Case.ID: Search.IsPending, since it was last seen
 	lacksTests  string              // the Detail of a case with Replay.LacksTests, in the last night that has replayed one
 	renamed     bool                // its identity is a former one, and other tracks have its findings
 	upgraded    map[string]bool     // with renamed: the builds of the first night with new names
@@ -131,11 +132,14 @@ func (m *memory) add(i int, c *contents) (counting []Finding) {
 	}
 	m.noteEarlier(c)
 	m.noteReplays(c)
+	m.noteSearches(c)
 	for identity, t := range m.tracks {
 		t.followRuntime(c, seen[identity])
 		if sights := seen[identity]; sights != nil {
 			t.see(c, sights, &t.Nights[i])
+			t.settleSearches(true)
 		} else {
+			t.settleSearches(false)
 			t.miss(c)
 		}
 		t.compareRates(c, m.plans)
@@ -393,7 +397,7 @@ func (t *track) addClean(b batch, runs uint64, changed []string) {
 func (t *track) settle(now Seen) {
 	suffice := func(clean map[batch]uint64) bool {
 		t.measure(clean)
-		return t.Clean >= t.Needed && !t.replayed && now.Build != (Build{})
+		return t.Clean >= t.Needed && !t.replayed && !t.IsSearched && now.Build != (Build{})
 	}
 	switch {
 	case suffice(t.proving):

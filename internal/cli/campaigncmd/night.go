@@ -181,7 +181,7 @@ func (n *storedCampaign) end(ctx context.Context, s *campaign.Summary, failed er
 			a.SetCode(exit.Violation)
 		}
 	}
-	if a.Code() == exit.Pass && n.lacksBuild() {
+	if a.Code() == exit.Pass && (n.lacksBuild() || len(n.Undecided()) > 0) {
 		a.SetCode(exit.Inconclusive)
 	}
 	if n.NotDeterministic() && a.Code() == exit.Violation {

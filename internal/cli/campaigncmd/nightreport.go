@@ -152,6 +152,9 @@ func (n *storedCampaign) replayNotes() (notes []string) {
 	if len(words) > 0 {
 		notes = append(notes, "stored cases: "+strings.Join(words, ", "))
 	}
+	for _, identity := range n.Undecided() {
+		notes = append(notes, store.UnfinishedSearch(identity))
+	}
 	return notes
 }
 
@@ -163,6 +166,8 @@ func (n *storedCampaign) words(s *campaign.Summary) string {
 	}
 	if n.app.Code() == exit.Inconclusive && n.lacksBuild() {
 		text = "inconclusive, because " + unbuiltWords + "; " + text
+	} else if n.app.Code() == exit.Inconclusive && len(n.Undecided()) > 0 {
+		text = "inconclusive, because the search that confirms a fix is unfinished; " + text
 	}
 	if n.unstored {
 		return "the store could not be written, after " + text

@@ -101,10 +101,17 @@ type Job struct {
 
 const (
 	changeTime = 2 * time.Minute
-	raceShare  = 4 // the race detector gets one part in so many of the time
-	// spareTime is how much longer than Job.Time a shard may take, for builds, replays and shrinking.
-	spareTime = 30 * time.Minute
+	raceShare  = 4  // the race detector gets one part in so many of the time
+	lateShare  = 10 // a campaign may take one part in so many longer than its time
+	// spareTime is for what --time does not bound: copies of the store, builds, and the runs that have begun.
+	spareTime = 20 * time.Minute
+	buildTime = 20 * time.Minute // that the job for a change needs besides
 )
+
+// limitOf returns the minutes after which an engine ends a job whose campaigns have so much time.
+func limitOf(campaigns time.Duration) int {
+	return int((campaigns + campaigns/lateShare + spareTime + time.Minute - 1) / time.Minute)
+}
 
 // Write writes the files into the repository that contains a folder, and returns a text for the user.
 // If a file exists with other content, it writes nothing.
@@ -192,7 +199,7 @@ func (j Job) values(p *place) *strings.Replacer {
 	for i := range shards {
 		shards[i] = strconv.Itoa(i + 1)
 	}
-	minutes := int((j.Time + spareTime + time.Minute - 1) / time.Minute)
+	minutes, changeMinutes := limitOf(j.Time), limitOf(min(j.Time, changeTime))+int(buildTime/time.Minute)
 	night, raceNight := j.split(j.Time)
 	change, raceChange := j.split(min(j.Time, changeTime))
 	bundleFlags := ""
@@ -213,6 +220,7 @@ func (j Job) values(p *place) *strings.Replacer {
 		"@TIME@", night, "@CHANGE_TIME@", change, "@RACE_TIME@", raceNight, "@RACE_CHANGE_TIME@", raceChange,
 		"@SHARDS@", strconv.Itoa(j.Shards), "@SHARD_LIST@", strings.Join(shards, ", "), "@PODS@", strconv.Itoa(j.Shards+1),
 		"@LIMIT_MINUTES@", strconv.Itoa(minutes), "@JOB_MINUTES@", strconv.Itoa(minutes+10),
+		"@CHANGE_MINUTES@", strconv.Itoa(changeMinutes), "@CHANGE_SECONDS@", strconv.Itoa(60*changeMinutes),
 		"@LIMIT_SECONDS@", strconv.Itoa(60*minutes), "@DEADLINE_SECONDS@", strconv.Itoa(60*(2*minutes+30)),
 	)
 }

@@ -67,7 +67,7 @@ func TestEnginesShareTheScript(t *testing.T) {
 	}
 	contains(t, read(t, root, script.path), "night_time=1h ", "change_time=2m\n", "\ncd ./\n")
 	contains(t, read(t, root, "ci/simrun.gitlab-ci.yml"), "simrun-change:\n  extends: .simrun\n  stage: .post\n  needs: []\n") // so it is never alone
-	contains(t, read(t, root, "ci/simrun-night.yaml"), "completions: 4 ", "parallelism: 3\n", `value: "5400"`)
+	contains(t, read(t, root, "ci/simrun-night.yaml"), "completions: 4 ", "parallelism: 3\n", `value: "5160"`)                 // an hour, its tenth, and 20 minutes
 }
 
 func TestOverwritesNothing(t *testing.T) {

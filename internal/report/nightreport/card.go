@@ -156,7 +156,9 @@ func (f *Finding) brief() string {
 		return line("Gone since night %s, but that proves no fix, because this changed too: %s. Last seen in night %s.", f.GoneIn.Night, some(f.Changed, 4), f.Last.Night)
 	case store.NotSeen:
 		text := line("Last seen in night %s. Clean runs on other builds: %s of the %s that confirm a fix.", f.Last.Night, number(f.Clean), number(f.Needed))
-		if f.Clean >= f.Needed {
+		if f.IsSearched {
+			text += " A fix also needs the search near its stored cases, which goes on in the next night."
+		} else if f.Clean >= f.Needed {
 			text = line("Last seen in night %s. It has enough clean runs (%s, %s needed), but a stored case showed it in its last replay.", f.Last.Night, number(f.Clean), number(f.Needed))
 		}
 		if len(f.Lacking) > 0 {
@@ -278,6 +280,8 @@ func (f *Finding) outcomes() (all []string) {
 			text = "a stored case still shows it"
 		case r.Outcome == store.Another:
 			text = "a stored case now shows " + r.Shows
+		case r.Search.IsPaused:
+			text = "a stored case passes, and its search has paused after " + count(r.Search.Runs, "run")
 		case r.Outcome == store.Passes:
 			text = "a stored case passes" + shares(r.Similar)
 		case r.Outcome == store.CannotTell:

@@ -40,6 +40,7 @@ type Finding struct {
 	Needed     uint64   `json:"clean_runs_needed"`
 	Lacking    []string `json:"not_clean_because,omitempty"` // see store.Finding.Lacking
 	UpgradedIn string   `json:"upgraded_in,omitempty"`       // see store.Finding.UpgradedIn
+	IsSearched bool     `json:"search_unfinished,omitempty"` // see store.Finding
 	Scenarios  []string `json:"scenarios"`
 	// Scenario and Seed name a run that showed it. Seed is "" if only a stored case did.
 	Scenario string             `json:"scenario,omitempty"`
@@ -115,7 +116,7 @@ func finding(from *store.Finding, last *store.Night, p Place) Finding {
 		earlier: from.Earlier, Detail: from.Detail,
 		RateHits: from.Hits, RateRuns: from.Runs, First: Seen(from.First), Last: Seen(from.Last), FixedIn: Seen(from.FixedIn),
 		Clean: from.Clean, Needed: from.Needed, Lacking: from.Lacking, Scenarios: from.Scenarios, Replays: from.Replays, Commands: []campaign.Command{},
-		GoneIn: Seen(from.GoneIn), Changed: from.Changed, UpgradedIn: from.UpgradedIn, isOfWebAssembly: from.IsOfWebAssembly,
+		GoneIn: Seen(from.GoneIn), Changed: from.Changed, UpgradedIn: from.UpgradedIn, IsSearched: from.IsSearched, isOfWebAssembly: from.IsOfWebAssembly,
 	}
 	for _, night := range from.Nights {
 		f.Runs = night.Runs // the last one stays

@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/check/names"
 	"raftsim/internal/crash/fingerprint"
 	"raftsim/internal/report/summary"
+	"raftsim/internal/run/abandon"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/store"
 	"raftsim/internal/tools/campaign"
@@ -73,7 +74,9 @@ func (s *Shard) liveCase(identity string) *liveCase {
 				break
 			}
 		}
-		if tries++; tries <= triedMost || c.Build == s.plan.Build {
+		tries++
+		isAffordable := s.tried[c.ID] != nil || s.hasTime()
+		if isAffordable && (tries <= triedMost || c.Build == s.plan.Build) {
 			if r := s.try(c); (r.Outcome == store.Reproduced || r.Outcome == store.Moved) && (r.Known == "" || !mustCount) {
 				if live = (&liveCase{Case: c, made: r.made, similar: r.before}); r.Outcome == store.Moved {
 					live.ID, live.similar, live.moved = "", scenarios.Share{}, true
@@ -312,7 +315,7 @@ const ownName = "THIS-FILE"
 func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	cat := s.config.Catalogue
 	if res == nil {
-		res, err = campaign.Record(cat, c.made, s.config.Hang)
+		res, err = abandon.After(s.ctx, func() (*scenarios.Result, error) { return campaign.Record(cat, c.made, s.config.Hang) })
 		if hang, ok := errors.AsType[*campaign.HangError](err); ok {
 			res = hang.Result()
 		} else if err != nil {
@@ -350,8 +353,8 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	c.Size, c.Explanation, c.Commands, c.From = sizeOf(c, res), "", nil, ""
 	isExit := v.Property == checker.Crash && summary.HarmOf(v.Signature()) != summary.WrongData
 	c.Needs, c.Stuck = s.needs(c), !c.IsFurther() && isExit && s.stuck(c, res)
-	if !hangs(c.Identity) && !c.IsFurther() && !c.isUnconfirmed && !isCostly {
-		c.Explanation = s.explanation(c, names.Of(v))
+	if !hangs(c.Identity) && !c.IsFurther() && !c.isUnconfirmed && !isCostly && s.hasTime() {
+		c.Explanation = s.explanation(c, text, names.Of(v))
 	}
 	for _, command := range hints.Finding(ownName, ownName) {
 		if command.What != "go test" { // it would look for the file in the folder of its package
@@ -364,10 +367,12 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 // stuck reports whether a case ends in a standstill. If its run has ended early, it makes the whole one.
 func (s *Shard) stuck(live *liveCase, res *scenarios.Result) bool {
 	var err error
-	if res.EndedEarly && !live.isUnconfirmed {
+	if res.EndedEarly && !live.isUnconfirmed && s.hasTime() {
 		c := *live.made
 		c.Options.Run.EarlyEnd = false
-		res, err = campaign.Guarded(s.config.Catalogue, &c, scenarios.RunOptions{}, s.config.Hang)
+		res, err = abandon.After(s.ctx, func() (*scenarios.Result, error) {
+			return campaign.Guarded(s.config.Catalogue, &c, scenarios.RunOptions{NoCauses: true, NoRemarks: true}, s.config.Hang)
+		})
 		s.omit(PartLiveness, live.Identity, err)
 	}
 	return err == nil && slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return v.Property == checker.Liveness })
@@ -400,13 +405,22 @@ func sizeOf(c *liveCase, res *scenarios.Result) uint64 {
 // longestExplanation is in bytes. Only cases that were not shrunk have longer ones.
 const longestExplanation = 64 << 10
 
-// explanation returns the text of the command explain, or "" if the run cannot be explained.
-func (s *Shard) explanation(c *liveCase, identity string) string {
+// explanation returns the text of the command explain for the seed file of a case, or "" if the run cannot be explained.
+func (s *Shard) explanation(c *liveCase, seedFile []byte, identity string) string {
 	cat := s.config.Catalogue
 	if cat.CheckRepeats(c.Scenario, "explain") != nil {
 		return ""
 	}
-	rec, err := campaign.GuardedRecord(cat, c.made, &record.Writer{Without: explain.Unread}, s.config.Hang)
+	rec, err := abandon.After(s.ctx, func() (*record.Record, error) {
+		file, err := cat.ParseSeedFile(ownName, seedFile)
+		if err != nil {
+			return nil, err
+		}
+		rec, _, err := explain.OneRun(cat, file, func(cat *scenarios.Catalogue, f *scenarios.SeedFile) (*record.Record, error) {
+			return campaign.GuardedRecord(cat, f.Case, &record.Writer{Without: explain.Unread}, s.config.Hang)
+		})
+		return rec, err
+	})
 	if err != nil {
 		s.omit(PartExplanation, c.Identity, err)
 		return ""

@@ -2,19 +2,21 @@ package night
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/run/abandon"
 	"raftsim/internal/store"
 	"raftsim/internal/tools/campaign"
+	"raftsim/internal/tools/shrink"
 )
 
 // Complete stores what the campaign does not make itself: cases for the findings that known entries hide and for
-// that of the run without faults, and pages. A page that cannot be made is an [Omission].
+// that of the run without faults, and pages. A page that cannot be made is an [Omission]. What the time
+// does not permit is left to a later night.
 func (s *Shard) Complete() error {
 	s.keeping.Lock()
 	defer s.keeping.Unlock()
@@ -30,7 +32,7 @@ func (s *Shard) Complete() error {
 		}
 		identities = append(identities, f.Identity)
 		rule, _ := checker.SplitIdentity(f.Identity)
-		if f.Known == "" || ofRule[rule] == campaign.MaxFindingsOfARule || s.ctx.Err() != nil {
+		if f.Known == "" || ofRule[rule] == campaign.MaxFindingsOfARule || !s.mayGoOn() {
 			continue
 		}
 		ofRule[rule]++
@@ -38,7 +40,7 @@ func (s *Shard) Complete() error {
 			return err
 		}
 	}
-	if f := s.SetupRun; f.Runs > 0 && !slices.Contains(identities, f.Identity) {
+	if f := s.SetupRun; f.Runs > 0 && !slices.Contains(identities, f.Identity) && s.hasTime() {
 		identities = append(identities, f.Identity)
 		if err := s.keepSetup(f); err != nil {
 			return err
@@ -52,7 +54,7 @@ func (s *Shard) Complete() error {
 		if err := s.renewNotes(identity); err != nil {
 			return err
 		}
-		if identity != "" && s.Page != nil && s.ctx.Err() == nil {
+		if identity != "" && s.Page != nil && s.mayGoOn() {
 			if err := s.addPage(identity); err != nil {
 				return err
 			}
@@ -83,7 +85,7 @@ func (s *Shard) keepHidden(f store.Sighting) error {
 		return err
 	}
 	live := s.liveCase(f.Identity)
-	if live == nil || len(live.Search) > 0 || s.config.Shrink == 0 || s.config.CountsRuns(f.Scenario) || hangs(f.Identity) {
+	if live == nil || len(live.Search) > 0 || s.config.Shrink == 0 || s.config.CountsRuns(f.Scenario) || hangs(f.Identity) || !s.hasTime() {
 		return nil
 	}
 	dir, err := os.MkdirTemp("", "simrun-")
@@ -94,9 +96,12 @@ func (s *Shard) keepHidden(f store.Sighting) error {
 		return unwritten(err)
 	}
 	defer os.RemoveAll(dir)
-	ctx, cancel := context.WithTimeout(s.ctx, s.config.Shrink)
+	ctx, cancel := s.within(s.config.Shrink)
 	defer cancel()
-	_, r, err := campaign.Smaller(ctx, s.config.Catalogue, live.made, live.Set, f.Identity, filepath.Join(dir, "case.seed"), campaign.Hints{}, s.config.Hang)
+	r, err := abandon.After(s.ctx, func() (*shrink.Result, error) {
+		_, r, err := campaign.Smaller(ctx, s.config.Catalogue, live.made, live.Set, f.Identity, filepath.Join(dir, "case.seed"), campaign.Hints{}, s.config.Hang)
+		return r, err
+	})
 	if r == nil && !errors.Is(err, ctx.Err()) { // with a result, the error is about the temporary file
 		s.omit(PartSmallCase, f.Identity, err)
 	}
@@ -118,7 +123,7 @@ func (s *Shard) addPage(identity string) error {
 	text, err := s.store.ReadFile(live.File)
 	var page []byte
 	if err == nil {
-		page, err = s.Page(live.made, text, live.File)
+		page, err = abandon.After(s.ctx, func() ([]byte, error) { return s.Page(live.made, text, live.File) })
 	}
 	if err != nil {
 		s.omit(PartPage, identity, err)

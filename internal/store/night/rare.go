@@ -36,8 +36,8 @@ func (s *Shard) renewNotes(identity string) error {
 		}
 		if live := s.live[identity]; live != nil && live.ID == c.ID {
 			c = &live.Case
-			if c.Explanation != "" && s.ctx.Err() == nil {
-				c.Explanation = cmp.Or(s.explanation(live, identity), c.Explanation)
+			if c.Explanation != "" && s.mayGoOn() {
+				c.Explanation = cmp.Or(s.explanation(live, text, identity), c.Explanation)
 			}
 		}
 		c.Passing = runs

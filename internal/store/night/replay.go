@@ -12,6 +12,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/past/oldnames"
+	"raftsim/internal/run/abandon"
 	"raftsim/internal/store"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
@@ -31,6 +32,16 @@ type Replayed struct {
 	before   scenarios.Share   // of the seed file
 	result   *scenarios.Result // with its known violations
 	counting *campaign.Shown   // another finding of the run, beside a known one
+	own      *ownRun           // nil once the outcome is known
+}
+
+// ownRun is the run of a stored case, before any search.
+type ownRun struct {
+	file     *scenarios.SeedFile
+	replayed *campaign.Replayed
+	build    string
+	asStored bool          // it has the finding without a change of its end
+	outcome  store.Outcome // that its search gives to a run without a violation, or ""
 }
 
 // Finding returns the identity that the case has shown, or "".
@@ -44,11 +55,12 @@ func (r *Replayed) Finding() string {
 // Counts reports whether the case has shown a finding that no entry lists.
 func (r *Replayed) Counts() bool { return r.Finding() != "" && r.Known == "" }
 
-// Replay replays this shard's part of the stored cases, and calls tell when a result is in the store. After a
-// restart it tells the earlier results again.
+// Replay replays this shard's part of the stored cases, searches for the findings that these have lost, and leaves the rest of
+// the time to the campaign. It calls tell when a result is in the store. After a restart it tells the earlier results again.
 func (s *Shard) Replay(tell func(Replayed)) error {
 	s.keeping.Lock()
 	defer s.keeping.Unlock()
+	defer s.handOver()
 	cases := s.cases()
 	for _, r := range s.last.Replays {
 		tell(s.recall(r, cases))
@@ -56,36 +68,60 @@ func (s *Shard) Replay(tell func(Replayed)) error {
 	if s.last.Next > 0 || s.last.Ended {
 		return nil // the runs have begun
 	}
+	s.isReplaying = true
+	defer func() { s.isReplaying = false }()
+	earlier := s.last.BeforeSeeds
+	var waiting []*Replayed
 	for _, c := range cases {
-		if xxhash.Sum64String(c.ID)%uint64(s.plan.Shards) != uint64(s.number-1) ||
-			slices.ContainsFunc(s.last.Replays, func(r store.Replay) bool { return r.Case == c.ID }) {
+		isOwn := xxhash.Sum64String(c.ID)%uint64(s.plan.Shards) == uint64(s.number-1)
+		if !isOwn || s.ctx.Err() != nil || slices.ContainsFunc(s.last.Replays, func(r store.Replay) bool { return r.Case == c.ID }) {
 			continue
 		}
-		r := s.try(c)
-		if s.ctx.Err() != nil {
-			return s.save()
-		}
-		results := []Replayed{*r}
-		if f := r.counting; f != nil {
-			results = append(results, *r)
-			results[1].shows(*f)
-		}
-		var err error
-		for i := range results {
-			if err == nil {
-				err = s.keepShown(&results[i])
-			}
-			s.last.Replays = append(s.last.Replays, results[i].Replay)
-		}
-		if err == nil && r.Finding() != "" {
-			err = s.save()
-		}
-		if err != nil {
+		r := s.replayOnce(c)
+		if r.own != nil || r.needsCase() || r.counting != nil {
+			waiting = append(waiting, r)
+		} else if err := s.publish(r, tell); err != nil {
 			return err
 		}
-		for _, r := range results {
-			tell(r)
+	}
+	s.beginSearches(earlier)
+	s.sortByUrgency(waiting)
+	for _, r := range waiting {
+		if err := s.publish(s.try(r.Stored), tell); err != nil {
+			return err
 		}
+	}
+	if s.ctx.Err() != nil {
+		return s.save()
+	}
+	return nil
+}
+
+// publish stores and tells the result of a case. After an interrupt it does neither, so a resumed shard replays the case again.
+func (s *Shard) publish(r *Replayed, tell func(Replayed)) (err error) {
+	if s.ctx.Err() != nil {
+		return nil
+	}
+	results := []Replayed{*r}
+	if f := r.counting; f != nil {
+		results = append(results, *r)
+		results[1].shows(*f)
+	}
+	for i := range results {
+		if err == nil {
+			err = s.keepShown(&results[i])
+		}
+		s.last.Replays = append(s.last.Replays, results[i].Replay)
+	}
+	if err == nil && (r.Finding() != "" || r.Search.Turns > 0) {
+		s.noteTime()
+		err = s.save()
+	}
+	if err != nil {
+		return err
+	}
+	for _, r := range results {
+		tell(r)
 	}
 	return nil
 }
@@ -108,7 +144,7 @@ func (s *Shard) recall(replay store.Replay, cases []store.Case) Replayed {
 	r := Replayed{Replay: replay}
 	if at := slices.IndexFunc(cases, func(c store.Case) bool { return c.ID == replay.Case }); at >= 0 {
 		r.Stored = cases[at]
-		r.Unbuilt = r.Outcome == store.Unreadable && s.try(r.Stored).Unbuilt
+		r.Unbuilt = r.Outcome == store.Unreadable && s.replayOnce(r.Stored).Unbuilt
 	}
 	if r.Finding() != "" && (r.Outcome != store.Reproduced || r.Stored.ID == "") {
 		if live := s.liveCase(r.Finding()); live != nil {
@@ -118,16 +154,24 @@ func (s *Shard) recall(replay store.Replay, cases []store.Case) Replayed {
 	return r
 }
 
-// keepShown stores a case for a finding that has moved, that has a new identity, or that the case of another finding has shown.
+// needsCase reports whether a finding has moved, has a new identity, or has shown in the case of another finding.
+func (r *Replayed) needsCase() bool {
+	return r.Outcome == store.Moved || r.Outcome == store.Another || r.isRenamed()
+}
+
+func (r *Replayed) isRenamed() bool {
+	return r.Outcome == store.Reproduced && r.Identity != r.Stored.Identity
+}
+
+// keepShown stores a case for such a finding.
 func (s *Shard) keepShown(r *Replayed) error {
-	renamed := r.Outcome == store.Reproduced && r.Identity != r.Stored.Identity
-	if r.Outcome != store.Moved && r.Outcome != store.Another && !renamed {
+	if !r.needsCase() {
 		return nil
 	}
 	live := s.liveCase(r.Finding())
 	if live == nil {
 		live = &liveCase{Case: store.Case{Identity: r.Finding(), Set: r.Stored.Set}, made: r.made}
-		if renamed {
+		if r.isRenamed() {
 			live.Shrunk, live.Search, live.SizeWords = r.Stored.Shrunk, r.Stored.Search, r.Stored.SizeWords
 			live.similar = r.before
 		}
@@ -144,8 +188,17 @@ func (s *Shard) keepShown(r *Replayed) error {
 	return err
 }
 
-// try replays a case once in this process.
+// try returns the outcome of a case, with its search.
 func (s *Shard) try(c store.Case) *Replayed {
+	r := s.replayOnce(c)
+	if r.own != nil && s.ctx.Err() == nil {
+		s.conclude(r, s.findMoved(r))
+	}
+	return r
+}
+
+// replayOnce replays a case once in this process. If the result has no outcome yet, it needs a search.
+func (s *Shard) replayOnce(c store.Case) *Replayed {
 	if r := s.tried[c.ID]; r != nil && r.Stored.Identity == c.Identity {
 		return r
 	}
@@ -165,7 +218,9 @@ func (s *Shard) replay(r *Replayed) error {
 	if err != nil {
 		return err
 	}
+	goOn := s.clock.stop()
 	build, err := s.config.Catalogue.BuildOf(file.Case)
+	goOn()
 	if err != nil {
 		r.Unbuilt = true
 		return err
@@ -186,10 +241,19 @@ func (s *Shard) replay(r *Replayed) error {
 	r.made, r.before, r.result = file.Case, file.Expect.Similar, replayed.Result
 	r.symptom = file.Expect.Identity
 	r.SamePrograms = s.plan.Build.Programs != "" && programsOf(file.Expect.Program) == programsOf(build)
-	_, same := violationOf(r.result, r.Identity)
-	if r.Outcome = store.Reproduced; !same || !asStored {
-		r.Outcome = store.Moved
-		same = same || !s.keepsRun(&r.Stored, file) && s.findMoved(r, file, replayed)
+	r.own = &ownRun{file: file, replayed: replayed, build: build, asStored: asStored}
+	if _, same := violationOf(r.result, r.Identity); same || s.keepsRun(&r.Stored, file) {
+		s.conclude(r, same)
+	}
+	return nil
+}
+
+// conclude sets the outcome. same says that r.result has the finding of the case.
+func (s *Shard) conclude(r *Replayed, same bool) {
+	own, file, replayed := r.own, r.own.file, r.own.replayed
+	r.own, r.Outcome = nil, store.Moved
+	if own.asStored && same && r.result == replayed.Result {
+		r.Outcome = store.Reproduced
 	}
 	s.noteFormers(r.result)
 	if v, ok := violationOf(r.result, r.Identity); ok {
@@ -212,8 +276,10 @@ func (s *Shard) replay(r *Replayed) error {
 	case replayed.Outcome == campaign.Undecided && runsTests:
 		r.Outcome, r.Detail = store.OtherPath, replayed.Summary()
 	case file.Case.Base.Noisy && r.Stored.Build.Draws != s.plan.Build.Draws, // its seed has drawn another run
-		runsTests && hasOtherTestFlags(file, build):
+		runsTests && hasOtherTestFlags(file, own.build):
 		r.Outcome = store.OtherPath
+	case own.outcome != "":
+		r.Outcome = own.outcome
 	case replayed.Outcome == campaign.PassesNow:
 		r.Outcome = store.Passes
 	case replayed.Outcome == campaign.CannotTell:
@@ -221,7 +287,6 @@ func (s *Shard) replay(r *Replayed) error {
 	default:
 		r.Outcome = store.OtherPath
 	}
-	return nil
 }
 
 // keepsRun reports whether a case is sure to have the run with which it was stored. A build that Options.Build names
@@ -248,7 +313,9 @@ func (s *Shard) rename(r *Replayed, file *scenarios.SeedFile, res *scenarios.Res
 func (s *Shard) run(file *scenarios.SeedFile) (*campaign.Replayed, error) {
 	ctx, stop := context.WithCancel(s.ctx)
 	defer stop() // a run that hangs must not keep its core
-	replayed, err := campaign.Replay(s.config.Catalogue, file, scenarios.RunOptions{Stop: stopper{ctx}}, s.config.Hang)
+	replayed, err := abandon.After(s.ctx, func() (*campaign.Replayed, error) {
+		return campaign.Replay(s.config.Catalogue, file, scenarios.RunOptions{Stop: stopper{ctx}}, s.config.Hang)
+	})
 	if hang, ok := errors.AsType[*campaign.HangError](err); ok {
 		return &campaign.Replayed{Outcome: campaign.Different, Result: hang.Result()}, nil
 	}

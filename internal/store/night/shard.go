@@ -32,6 +32,7 @@ type Options struct {
 	Dir     string
 	Night   string    // "": the date, or the last night if this shard has not ended in it
 	Now     time.Time // the start
+	Begun   time.Time // from which campaign.Config.Time counts; zero: the call of Open
 	// Build replaces the hash of this program in the name of the build, if it is not "".
 	Build    string
 	Tested   string            // what the runs test, for the report
@@ -55,6 +56,7 @@ type Shard struct {
 	Skipped []store.Skipped // files that could not be used
 	Resumed *store.Checkpoint
 
+	caller *campaign.Config // that Open has got
 	config campaign.Config
 	store  *store.Store
 	plan   store.Plan
@@ -65,6 +67,12 @@ type Shard struct {
 	last  store.Checkpoint // the next one to save, without its tally
 	words []store.Word     // nil after they were saved
 	begun bool             // the campaign has taken over the checkpoint
+
+	// These are for clock.go. Its times are those of clock.used.
+	clock          clock
+	end, searchEnd time.Duration
+	hasSearched    bool
+	isReplaying    bool // the campaign has not begun
 
 	counting sync.Mutex
 	tally    store.Tally // without counters
@@ -116,7 +124,7 @@ func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
 		return nil, err
 	}
 	s := &Shard{
-		Options: o, config: *c, store: folder, plan: plan, number: int(max(c.Shard.Number, 1)), ctx: ctx, words: words,
+		Options: o, caller: c, config: *c, store: folder, plan: plan, number: int(max(c.Shard.Number, 1)), ctx: ctx, words: words,
 		live: map[string]*liveCase{}, tried: map[string]*Replayed{}, counts: map[string]bool{},
 	}
 	if err := s.checkSystem(); err != nil {
@@ -145,6 +153,7 @@ func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
 		folder.Close()
 		return nil, err
 	}
+	s.startClock()
 	c.Seeds, c.Journal = s.config.Seeds, s
 	return s, nil
 }
@@ -217,7 +226,7 @@ func (s *Shard) Save(c *campaign.Checkpoint) error {
 	s.counting.Lock()
 	s.notes = c.Logs
 	s.counting.Unlock()
-	s.last.Next, s.last.Used, s.last.State = c.Next, c.Used, pack(c.State)
+	s.last.Next, s.last.Used, s.last.State = c.Next, s.last.BeforeSeeds+c.Used, pack(c.State)
 	for _, k := range c.Summary.Kept {
 		if diverged, ok := errors.AsType[*campaign.DivergedError](k.Problem); ok && s.last.Code == 0 {
 			s.last.Code, s.last.Problem = codeNotDeterministic, diverged.Error()

@@ -5,8 +5,10 @@ package shrink
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
+	"math/big"
 	"slices"
 	"strings"
 	"time"
@@ -61,7 +63,7 @@ func CountSimilarFrom(ctx context.Context, c Config, formed time.Duration) (shar
 	}
 	share.Formed = s.formed
 	tested := s.promises()
-	err = s.each(int(min(cmp.Or(c.Runs, searchedRuns), math.MaxInt32)), s.draw, func(r *similarRun) bool {
+	err = s.each(new(int), int(min(cmp.Or(c.Runs, searchedRuns), math.MaxInt32)), s.draw, func(r *similarRun) bool {
 		share.Runs++
 		if r.shown != nil {
 			if share.Failed == 0 {
@@ -129,6 +131,7 @@ type Comparison struct {
 	Known []checker.Violation
 
 	cutShort bool // not all runs have ended
+	tried    *tries
 }
 
 // RunsFor returns a Config.Runs with which Recheck can come to a verdict, if any number can.
@@ -144,9 +147,11 @@ func RunsFor(before scenarios.Share) uint64 {
 // case. Recheck stops at the first run that shows the finding, or when 60 runs and as many as the share needs have passed. It
 // makes at most Config.Runs runs, and none if that is 0. Config.Known lets runs with other known violations count as passed.
 //
-// Up to 80 runs for Comparison.Fresh follow, at most Config.Runs of each kind.
+// Up to 80 runs for Comparison.Fresh follow, at most Config.Runs of each kind. The runs in Config.Progress count too.
 func Recheck(ctx context.Context, c Config, before scenarios.Share) (*Comparison, error) {
-	now := &Comparison{Before: before}
+	t := c.tries()
+	now := &Comparison{Before: before, Unclear: t.Unclear, Undecided: t.Undecided, Hidden: t.Hidden, tried: t}
+	now.Now.Runs, now.Fresh.Runs = t.Passed, t.further()
 	if c.Runs == 0 {
 		return now, nil
 	}
@@ -165,7 +170,11 @@ func Recheck(ctx context.Context, c Config, before scenarios.Share) (*Comparison
 	if err == nil && now.Found == nil {
 		err = s.lookFurther(now)
 	}
-	now.cutShort = err != nil
+	t.Passed, t.Unclear, t.Undecided, t.Hidden = now.Now.Runs, now.Unclear, now.Undecided, now.Hidden
+	now.cutShort, t.HadOther = err != nil, t.HadOther || now.Other != nil
+	if errors.Is(err, errPaused) {
+		return now, nil
+	}
 	return now, err
 }
 
@@ -176,9 +185,12 @@ func (c *Comparison) HasUnknownPromises() bool { return c.Promises != "" && c.be
 
 // compare makes the runs that CountSimilar has made with the other build.
 func (s *similar) compare(now *Comparison) error {
-	struck, needed := make([]bool, len(s.from.Overrides)), now.Needed()
-	withoutSubject := ofUnsynced()
-	err := s.each(int(min(s.config.Runs, math.MaxInt32)), s.draw, func(r *similarRun) bool {
+	t, needed, most := now.tried, now.Needed(), int(min(s.config.Runs, math.MaxInt32))
+	t.Struck = cmp.Or(t.Struck, new(big.Int))
+	if t.IsCompared {
+		most = t.Made
+	}
+	err := s.each(&t.Made, most, s.draw, func(r *similarRun) bool {
 		s.keepViolation(now, r)
 		switch lacked := r.evidence.Lacks(now.before().Work, s.config.Signature); {
 		case now.Found != nil:
@@ -199,21 +211,24 @@ func (s *similar) compare(now *Comparison) error {
 			now.Unmet = now.Lacked.Facts()
 		default:
 			now.Now.Runs++
-			withoutSubject = slices.DeleteFunc(withoutSubject, func(p sim.Purpose) bool { return slices.Contains(r.askedDisks, p) })
+			t.AskedDisks = slices.Compact(slices.Sorted(slices.Values(append(t.AskedDisks, r.askedDisks...))))
 			for i, origin := range r.origins {
 				if origin >= 0 && r.hits[i] > 0 {
-					struck[origin] = true
+					t.Struck.SetBit(t.Struck, origin, 1)
 				}
 			}
 		}
-		cannotPass := now.Other != nil || now.Now.Runs == 0 || uint64(now.Undecided*runsPerUndecided) > s.config.Runs
+		cannotPass := now.Other != nil || t.HadOther || now.Now.Runs == 0 || uint64(now.Undecided*runsPerUndecided) > s.config.Runs
 		isHopeless := now.Now.Runs+now.Unclear >= checkedRuns && cannotPass
 		isEnough := now.Now.Runs >= max(needed, checkedRuns) && !now.IsUndecided()
 		return needed == 0 || !isHopeless && !isEnough
 	})
+	t.IsCompared = err == nil
 	if now.Found == nil && now.Now.Runs > 0 {
+		struck := make([]bool, len(s.from.Overrides))
 		for i, d := range s.from.Overrides {
-			struck[i] = struck[i] || s.delays == nil && slices.Contains(withoutSubject, d.Key.Purpose())
+			lacksSubject := slices.Contains(ofUnsynced(), d.Key.Purpose()) && !slices.Contains(t.AskedDisks, d.Key.Purpose())
+			struck[i] = t.Struck.Bit(i) == 1 || s.delays == nil && lacksSubject
 		}
 		now.Idle = s.idle(struck)
 	}
@@ -235,25 +250,26 @@ func (c *Comparison) IsUndecided() bool { return c.Undecided*runsPerUndecided > 
 
 // lookFurther makes the runs of Comparison.Fresh.
 func (s *similar) lookFurther(now *Comparison) error {
+	t := now.tried
 	switch {
 	case s.delays != nil && !s.from.Base.Noisy:
-		return s.lookAt(now, checkedRuns, s.fresh)
+		return s.lookAt(now, &t.Fresh, checkedRuns, s.fresh)
 	case !s.hasFixedTimes():
 		return nil
 	case s.slower.Abs() > otherStart:
-		if err := s.lookAt(now, variedRuns, s.withOtherStarts); err != nil || now.Found != nil {
+		if err := s.lookAt(now, &t.OtherStarts, variedRuns, s.withOtherStarts); err != nil || now.Found != nil {
 			return err
 		}
 	}
-	if err := s.lookAt(now, variedRuns, s.retimed); err != nil || now.Found != nil {
+	if err := s.lookAt(now, &t.Retimed, variedRuns, s.retimed); err != nil || now.Found != nil {
 		return err
 	}
 	const closeRuns = 3
-	return s.lookAt(now, closeRuns, s.afterResponses)
+	return s.lookAt(now, &t.AfterResponses, closeRuns, s.afterResponses)
 }
 
-func (s *similar) lookAt(now *Comparison, runs uint64, draw func(int) *similarRun) error {
-	return s.each(int(min(s.config.Runs, runs)), draw, func(r *similarRun) bool {
+func (s *similar) lookAt(now *Comparison, next *int, runs uint64, draw func(int) *similarRun) error {
+	return s.each(next, int(min(s.config.Runs, runs)), draw, func(r *similarRun) bool {
 		s.keepViolation(now, r)
 		now.Fresh.Runs++
 		if now.Found != nil {
@@ -306,12 +322,15 @@ func (c *Comparison) Answer() Answer {
 	switch needed := c.Needed(); {
 	case c.Now.Failed > 0 || c.Fresh.Failed > 0:
 		return StillThere
-	case c.Other != nil, c.IsUndecided(), c.OtherStart, c.OtherValues, c.Unchanged, len(c.Idle) > 0, len(c.Weaker) > 0, c.cutShort:
+	case c.Other != nil, c.tried != nil && c.tried.HadOther, c.IsUndecided(), c.OtherStart, !c.MayShowFix(), len(c.Idle) > 0, c.cutShort:
 	case needed > 0 && c.Now.Runs >= needed:
 		return Fixed
 	}
 	return CannotTell
 }
+
+// MayShowFix reports whether the programs may have changed, and the runs demand as much as those that have failed.
+func (c *Comparison) MayShowFix() bool { return !c.Unchanged && !c.OtherValues && len(c.Weaker) == 0 }
 
 // Needed returns how many similar runs must pass to show a fix, or 0 if no number does.
 //

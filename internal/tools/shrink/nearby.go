@@ -21,7 +21,7 @@ import (
 //
 // For real servers and Go tests it makes the similar runs of Recheck instead, which have new seeds for the processes.
 //
-// The signature must be given. The error is ErrPasses if no case near this one shows the violation.
+// The signature must be given. The error is ErrPasses if no case near this one shows the violation, or if the search pauses.
 func Nearby(ctx context.Context, c Config) (*Result, error) {
 	if c.Signature == "" {
 		return nil, errors.New("a search needs the signature of the violation")
@@ -54,7 +54,12 @@ func Nearby(ctx context.Context, c Config) (*Result, error) {
 		moves = append(moves, s.movesOf(d, subjects))
 	}
 	q := &plans{moves: moves, queue: []plan{{at: make([]uint8, len(moves))}}}
-	for !s.over() {
+	tried := c.tries()
+	for range tried.Made {
+		q.next()
+	}
+	s.runs = uint64(tried.Made)
+	for !s.over() && !c.pauses() {
 		cases := make([]*scenarios.Case, 0, len(s.runners))
 		for len(cases) < cap(cases) {
 			p, ok := q.next()
@@ -69,6 +74,7 @@ func Nearby(ctx context.Context, c Config) (*Result, error) {
 		if _, ok := s.first(len(cases), func(i int) *scenarios.Case { return cases[i] }); ok {
 			return s.result(true), nil
 		}
+		tried.Made += len(cases)
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("the search was ended: %w", err)

@@ -42,6 +42,8 @@ type Config struct {
 	// Accepts is asked about each case that shows the finding, and returns false if that is another bug. It must accept
 	// Case. It may be nil, and must be safe for concurrent use.
 	Accepts func(*scenarios.Case) bool
+	// Progress lets Recheck and Nearby pause and go on. It may be nil.
+	Progress *Progress
 }
 
 // Measure is the quantity that a search minimises.

@@ -111,10 +111,14 @@ type similarRun struct {
 	followsResponses bool // see afterResponses
 }
 
-// each makes up to n runs of draw, and passes them in their order to take, until that returns false.
-func (s *similar) each(n int, draw func(int) *similarRun, take func(*similarRun) bool) error {
+// each makes the runs of draw from the number next on and below n, and passes them in their order to take, until that returns
+// false. It counts them in next.
+func (s *similar) each(next *int, n int, draw func(int) *similarRun, take func(*similarRun) bool) error {
 	defer s.forget()
-	for begin := 0; begin < n; begin += len(s.runners) {
+	for begin := *next; begin < n; begin += len(s.runners) {
+		if s.config.pauses() {
+			return errPaused
+		}
 		wave := make([]*similarRun, min(n-begin, len(s.runners)))
 		var done sync.WaitGroup
 		for worker := range wave {
@@ -123,8 +127,12 @@ func (s *similar) each(n int, draw func(int) *similarRun, take func(*similarRun)
 		}
 		done.Wait()
 		for _, r := range wave {
-			if err := cmp.Or(s.ctx.Err(), r.err); err != nil || !take(r) {
+			if err := cmp.Or(s.ctx.Err(), r.err); err != nil {
 				return err
+			}
+			*next++
+			if !take(r) {
+				return nil
 			}
 		}
 	}

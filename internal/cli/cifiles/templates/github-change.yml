@@ -12,7 +12,7 @@ permissions:
 jobs:
   change:
     runs-on: ubuntu-latest
-    timeout-minutes: 40
+    timeout-minutes: @CHANGE_MINUTES@
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6

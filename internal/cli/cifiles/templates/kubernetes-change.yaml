@@ -15,7 +15,7 @@ spec:
         onPodConditions:
           - type: DisruptionTarget
             status: "True"
-  activeDeadlineSeconds: 2400
+  activeDeadlineSeconds: @CHANGE_SECONDS@
   ttlSecondsAfterFinished: 604800
   template:
     spec:

@@ -31,7 +31,7 @@ rescued=$PWD/ci/simrun-store # a copy of a lost store: report merges it, if it e
 cd @FOLDER@
 top=@TOP@ # of the repository
 
-night_time=@TIME@ # of each shard; if you raise it, also raise the time limits of the jobs
+night_time=@TIME@ # of each shard; the time limit of its job must be a tenth and 20 minutes longer
 change_time=@CHANGE_TIME@
 # Real servers get these further times with the race detector, which needs up to three times the memory. Empty: none.
 race_night_time=@RACE_TIME@
