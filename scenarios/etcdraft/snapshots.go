@@ -62,7 +62,9 @@ func (c *Core) piece(s *sending) raft.Message {
 	}
 }
 
-// pieceAnswered sends the next piece, or tells etcd that the follower has all of them.
+// pieceAnswered sends the next piece, or tells etcd that the follower has all of them. A lower offset is a late
+// response, or the follower has lost pieces in a restart. So the leader goes back to it, but leaves the
+// piece to repeatPieces: late and duplicated responses must not multiply the pieces.
 func (c *Core) pieceAnswered(m *raft.Message) {
 	for i := range c.snapshots.sending {
 		s := &c.snapshots.sending[i]
@@ -70,10 +72,12 @@ func (c *Core) pieceAnswered(m *raft.Message) {
 			continue
 		}
 		s.silent = 0
-		if m.Offset <= s.sent {
+		hasMore := m.Offset > s.sent
+		s.sent = m.Offset
+		if !hasMore {
 			return
 		}
-		if s.sent = m.Offset; s.sent < s.meta.Size {
+		if s.sent < s.meta.Size {
 			c.snapshots.messages = append(c.snapshots.messages, c.piece(s))
 			return
 		}
@@ -109,7 +113,7 @@ func (c *Core) pieceArrived(m *raft.Message) error {
 		return err
 	}
 	s := &c.snapshots
-	if s.arriving.Index != m.Index || s.arriving.Term != m.LogTerm {
+	if s.arriving.Index != m.Index || s.arriving.Term != m.LogTerm || s.arriving.Size != m.Size {
 		if m.Offset != 0 {
 			return nil
 		}
