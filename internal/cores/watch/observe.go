@@ -55,6 +55,7 @@ func (n *Server) readyReceived(rd *raft.Ready, st *raft.Status) {
 	if rd.WantsSnapshot {
 		n.accounts.SnapshotWanted()
 	}
+	n.reportLastOwnEntries(st, rd.Entries)
 	n.observeRole(st)
 	n.judgeRefusals(rd.Dependent)
 	n.judgeNewEntries(rd)
@@ -176,6 +177,7 @@ func (n *Server) judgeRest() {
 
 // observe tells the judges which parts of a server's status have changed.
 func (n *Server) observe(st *raft.Status) {
+	n.reportLastOwnEntries(st, nil)
 	n.observeRole(st)
 	n.observeLog(st)
 	n.beliefs.JudgeStatus(st)

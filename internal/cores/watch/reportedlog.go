@@ -10,10 +10,37 @@ func (n *Server) reportUnwritten(st *raft.Status) {
 		if !held {
 			return
 		}
-		n.entryAppended(&e)
-		n.Reported.Last = e.Index
-		n.Reported.AddUnwritten(e.Index, e.Term)
+		n.reportAhead(&e)
 	}
+}
+
+// reportLastOwnEntries is called before the judges learn of a new status. A leader may append entries and
+// step down in one call. These entries continue its log in its own term, and the judges must see them while it
+// leads. handed are the entries of the Ready, if there is one.
+func (n *Server) reportLastOwnEntries(st *raft.Status, handed []raft.Entry) {
+	led := n.Status.Term
+	if n.Status.Role != raft.StateLeader || st.Role == raft.StateLeader && st.Term == led {
+		return
+	}
+	for i := range handed {
+		if e := &handed[i]; e.Index == n.Reported.Last+1 && e.Term == led {
+			n.reportAhead(e)
+		}
+	}
+	for n.Reported.Last < st.LastIndex {
+		e, held, _ := n.Host.Entry(n.Reported.Last + 1)
+		if !held || e.Term != led {
+			return
+		}
+		n.reportAhead(&e)
+	}
+}
+
+// reportAhead reports a leader's entry before the judges see it in a write.
+func (n *Server) reportAhead(e *raft.Entry) {
+	n.entryAppended(e)
+	n.Reported.Last = e.Index
+	n.Reported.AddUnwritten(e.Index, e.Term)
 }
 
 // entryAppended is called when the log has a new entry.
