@@ -31,6 +31,7 @@ func withoutOption() map[string]string {
 		"server.Config.Announce":    strategy, "client.Config.Registries": strategy,
 		"front.Config.Mode": strategy, "front.Config.Servers": strategy,
 		"front.Config.Discover":  "routing.refresh decides it when the run begins",
+		"front.Config.Spread":    "the line spread of a case sets it",
 		"server.Config.NewCore":  "Scenario.NewCore sets it",
 		"storage.Options.Memory": "it saves time and changes nothing else",
 	}

@@ -24,6 +24,7 @@ func frontBites() []bite {
 		{fault: "outage f1 #0 = at 600ms for 600ms", change: with("registry"), context: []string{"isolate n1 #0 = at 550ms for 1s both-clients"},
 			effect: func(r *Result) uint64 { return r.Counts.Routing.RegistryDown }},
 		{fault: "cut n1>f1 #0 = at 600ms for 600ms both-ways", change: with("balancer"), effect: faultCount(faults.PurposeCut)},
+		{fault: "spread = 7", change: with("balancer-any"), effect: func(r *Result) uint64 { return r.Fates[world.PurposeSpread].Departed }},
 		{fault: "lost n1>f1 beacon t1 #3 = yes", change: with("balancer"), effect: func(r *Result) uint64 { return r.Counts.Network.Lost }},
 	}
 }

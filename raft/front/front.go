@@ -16,6 +16,9 @@
 // Follower reads, stale reads and sequential reads go to the next server in turn. A server that
 // left a request unanswered loses its turn for a while, unless all servers have.
 //
+// If all requests share one rotation, clients that retry in step with it can send an operation to
+// the same server for ever. Set [Config.Spread] to give each operation a rotation of its own.
+//
 // A front keeps everything in memory. What it forgets becomes a missing answer, and the client does
 // not know the outcome, as after any lost message. A front never makes an operation happen twice,
 // because all copies of a request have the number that the client gave it. It does not pass on that
@@ -76,6 +79,10 @@ type Config struct {
 	// MaxRedirects is how often a frontend sends one attempt to another server after a refusal.
 	// Then the request waits for a beacon. 0: the number of servers.
 	MaxRedirects int
+	// Spread is a random number that selects the first server of each operation. Each further attempt
+	// goes to the next server. Give all fronts the same number, because a client's attempts go to
+	// several of them. 0: all requests share one rotation.
+	Spread uint64
 }
 
 // Env has the callbacks of a front. They must not call the front. Their arguments are valid only
@@ -261,7 +268,7 @@ func (f *Front) enter(now int64) {
 	}
 	for i := range f.rows {
 		if r := &f.rows[i]; r.request.Client != 0 && f.now >= r.end {
-			f.suspect(r.server)
+			f.suspect(r)
 			f.free(r)
 			f.counters.Expired++
 		}

@@ -373,3 +373,80 @@ func TestBounds(t *testing.T) {
 		}
 	})
 }
+
+// With Spread, an operation reaches each server within one round of attempts, however many other requests come
+// between them, and whichever front gets each attempt.
+func TestSpreadPreventsLockStep(t *testing.T) {
+	servers := []uint64{1, 2, 3, 4, 5, 6, 7}
+	for _, mode := range []Mode{Balancer, Any} {
+		for n := 2; n <= len(servers); n++ {
+			for clients := 1; clients <= 2*n; clients++ {
+				for count := 1; count <= 3; count++ {
+					var fronts []*play
+					for i := range count {
+						fronts = append(fronts, newPlay(t, mode, func(c *Config) { c.ID, c.Servers, c.Spread = c.ID+uint64(i), servers[:n], 7 }))
+					}
+					for id, asked := range retryInStep(fronts, clients, n) {
+						if slices.Sort(asked); len(slices.Compact(asked)) != n {
+							t.Fatalf("%v, %d servers, %d clients, %d fronts: client %d has asked only %v", mode, n, clients, count, id+1, asked)
+						}
+					}
+				}
+			}
+		}
+	}
+}
+
+// retryInStep lets all clients make their attempts in the same order, and refuses each. It returns the servers that each has asked.
+func retryInStep(fronts []*play, clients, attempts int) [][]uint64 {
+	asked := make([][]uint64, clients)
+	for attempt := range uint32(attempts) {
+		p := fronts[int(attempt)%len(fronts)]
+		for i := range asked {
+			id := uint64(i + 1)
+			p.ask(0, id, attempt+1)
+			asked[i] = append(asked[i], p.find(id, 2).server)
+			p.reply(0, id, attempt+1, client.ReplyUnavailable, 0)
+		}
+	}
+	return asked
+}
+
+// The first attempts of a client's operations go to all servers about equally often.
+func TestSpreadBalances(t *testing.T) {
+	const operations = 300
+	p := newPlay(t, Any, func(c *Config) { c.Spread = 7 })
+	firsts := make([]int, len(p.cfg.Servers))
+	for seq := range uint64(operations) {
+		firsts[p.turnOf(&client.Request{Client: 5, Seq: seq + 1, Attempt: 1})]++
+	}
+	if slices.Min(firsts) < operations/4 {
+		t.Errorf("first attempts by server: %v", firsts)
+	}
+}
+
+// Only one server runs, and it answers no command before the first one. That one reaches it within a round of attempts.
+func TestSpreadReachesTheOnlyServer(t *testing.T) {
+	const window, timeout = 6, 500 * ms
+	servers := []uint64{1, 2, 3, 4, 5, 6}
+	for spread := range uint64(50) {
+		for count := 1; count <= 3; count++ {
+			var fronts []*play
+			for i := range count {
+				fronts = append(fronts, newPlay(t, Any, func(c *Config) { c.ID, c.Servers, c.Spread = c.ID+uint64(i), servers, spread+1 }))
+			}
+			reached := false
+			for attempt := range uint32(len(servers)) {
+				p := fronts[int(attempt)%count]
+				for seq := uint64(2); seq < 2+window; seq++ {
+					r := client.Request{Kind: client.KindCommand, Client: 5, Seq: seq, Attempt: attempt + 1, Session: 1, Prev: seq - 1, Ack: 2}
+					p.HandleRequest(int64(attempt)*timeout, &r, p)
+				}
+				reached = reached || p.find(5, 2).server == 1
+			}
+			if !reached {
+				t.Fatalf("spread %d, %d fronts: the first command has not reached n1", spread+1, count)
+			}
+		}
+	}
+}

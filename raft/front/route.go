@@ -39,7 +39,7 @@ func (f *Front) HandleRequest(now int64, r *client.Request, env Env) {
 	case r.Attempt < w.request.Attempt:
 		return
 	case r.Attempt > w.request.Attempt:
-		f.suspect(w.server) // the client's attempt has timed out
+		f.suspect(w) // the client's attempt has timed out
 	}
 	command := append(w.request.Command[:0], r.Command...)
 	w.request = *r
@@ -166,6 +166,9 @@ func (f *Front) choose(w *row) uint64 {
 	if !own(&w.request) && f.cfg.Mode != Any && f.leader != 0 {
 		return f.leader
 	}
+	if f.cfg.Spread != 0 {
+		f.turn = f.turnOf(&w.request)
+	}
 	for range f.cfg.Servers {
 		f.turn = (f.turn + 1) % len(f.cfg.Servers)
 		if f.now >= f.rest[f.turn] {
@@ -176,9 +179,25 @@ func (f *Front) choose(w *row) uint64 {
 	return f.cfg.Servers[f.turn]
 }
 
-// suspect skips a server that did not answer, for four times Config.Patience.
-func (f *Front) suspect(server uint64) {
-	if i := slices.Index(f.cfg.Servers, server); i >= 0 {
+// turnOf returns the position of an attempt in the rotation of its operation. The multiplier is odd and has
+// no pattern, so each bit of the operation's name changes the upper half of the product.
+func (f *Front) turnOf(r *client.Request) int {
+	const multiplier, half = 0x9e3779b97f4a7c15, 32
+	ofClient := (f.cfg.Spread ^ r.Client) * multiplier
+	first := (ofClient ^ r.Seq) * multiplier >> half
+	return int((first + uint64(r.Attempt)) % uint64(len(f.cfg.Servers)))
+}
+
+// suspect skips the server that did not answer a request, for four times Config.Patience.
+//
+// A server that works keeps a command until the earlier ones of its client have arrived. If it lost its
+// turn for that, the rotation of the earliest command could pass over it each time.
+func (f *Front) suspect(w *row) {
+	followsOpenCommand := w.request.Kind == client.KindCommand && w.request.Prev >= w.request.Ack
+	if f.cfg.Spread != 0 && followsOpenCommand {
+		return
+	}
+	if i := slices.Index(f.cfg.Servers, w.server); i >= 0 {
 		f.rest[i] = later(f.now, 4*f.cfg.Patience)
 		f.counters.Suspected++
 	}

@@ -33,6 +33,7 @@ func (w *World) addFronts() error {
 	if c.Strategy >= strategyEnd || c.Fronts < 0 || c.Fronts > frontsMax || c.Strategy.Fronts() != (c.Fronts > 0) {
 		return fmt.Errorf("world: strategy %d has %d fronts: it must have 1 to %d if it uses fronts, and otherwise 0", c.Strategy, c.Fronts, frontsMax)
 	}
+	c.Front.Spread = w.askSpread()
 	for i := range c.Fronts {
 		if i == len(w.fronts) {
 			w.fronts = append(w.fronts, &frontProc{core: new(front.Front)})

@@ -23,6 +23,10 @@ func (c *Config) noise(session workload.Session) func(sim.Purpose) sim.Noise {
 			}}
 		case workload.PurposeRestart:
 			return sim.Noise{Chance: c.RestartClients, Draw: c.drawClientRestart}
+		case PurposeSpread:
+			return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 1}, Draw: func(w *sim.Words) sim.Value {
+				return sim.Value{N: w.Between(1, spreadMax)}
+			}}
 		case PurposeElection:
 			if !c.Jitter {
 				return sim.Noise{}

@@ -33,6 +33,9 @@ func (s Strategy) Fronts() bool {
 	return s == StrategyFrontend || s == StrategyBalancer || s == StrategyBalancerAny || s == StrategyRegistry
 }
 
+// balances reports whether the fronts are load balancers.
+func (s Strategy) balances() bool { return s == StrategyBalancer || s == StrategyBalancerAny }
+
 // mode returns the mode of the fronts for this strategy.
 func (s Strategy) mode() front.Mode {
 	switch s {
@@ -49,12 +52,33 @@ func (s Strategy) mode() front.Mode {
 // Routing says how requests find the leader.
 type Routing struct {
 	Strategy Strategy
-	Front    front.Config // without ID, Mode and Servers, which are set here
+	Front    front.Config // without ID, Mode, Servers and Spread, which are set here
 	Fronts   int          // number of fronts; 0 if the strategy has no fronts
 	// Refresh is the interval at which clients ask again for the members. Clients and fronts then
 	// know only the first members when the run begins. If Refresh is 0, they know all servers of
 	// the run, including spares.
 	Refresh time.Duration
+}
+
+// PurposeSpread is the purpose of the number from which load balancers derive the first server of each operation.
+const PurposeSpread sim.Purpose = 99
+
+// spreadMax bounds that number in random runs, so that its line is short.
+const spreadMax = 9999
+
+func spreadSpec() sim.Spec {
+	return sim.Spec{
+		Purpose: PurposeSpread, Name: "spread", Class: sim.ClassTiming, Value: sim.CountFormat{},
+		Doc: "load balancers derive the first server of each operation from this number, and send each retry to the next one; calm is one rotation for all requests",
+	}
+}
+
+// askSpread returns front.Config.Spread for the fronts of this run.
+func (w *World) askSpread() uint64 {
+	if !w.config.Routing.Strategy.balances() {
+		return 0
+	}
+	return uint64(w.stage.Fates.Ask(sim.MakeKey(PurposeSpread, sim.Subject{}), 0, 0).N)
 }
 
 // Front i is process frontBase + i.

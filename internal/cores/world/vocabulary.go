@@ -49,7 +49,7 @@ func epochOf(client, seq uint64) uint64 { return sim.PairedEpoch(client, workloa
 // user.
 func NewVocabulary(app workload.Application, extra ...sim.Spec) (*sim.Vocabulary, error) {
 	specs := slices.Concat(network.Specs(MessageKinds()), faults.Specs(server.MomentNames()), disk.Specs(), workload.Specs(app), restartSpecs(app))
-	specs = append(specs, workload.RestartSpec(), sim.Spec{
+	specs = append(specs, workload.RestartSpec(), spreadSpec(), sim.Spec{
 		Purpose: PurposeElection, Name: "election", Class: sim.ClassTiming, Doc: "an election timeout is this much above its minimum",
 		Fields: sim.FieldA | sim.FieldEpoch | sim.FieldOrdinal, Value: sim.DelayFormat{},
 	})
