@@ -374,6 +374,8 @@ var rules = [...]row{
 
 	{Bound, "steps-per-run", byEffect,
 		"A run ends within its number of steps; it did not."},
+	{Bound, "message-storm", byEffect,
+		"An exchange of messages between servers makes progress or ends; they answered each other with the same messages thousands of times, in many loops at once."},
 	{Bound, "zero-time-loop", byEffect,
 		"Virtual time goes on after a bounded number of steps; it stopped."},
 	{Bound, "turns-without-end", byEffect,

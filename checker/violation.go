@@ -249,6 +249,8 @@ func SameSignature(recorded, found string) bool {
 		return recorded == "SMS/state-differs" || recorded == "LM/entry-not-of-leader"
 	case "LIVE/server-answers-no-reads": // former name, if a client waited for the server
 		return recorded == "LIVE/no-final-reads"
+	case "BOUND/message-storm": // former names, by the limit that the run reached first
+		return recorded == "BOUND/steps-per-run" || recorded == "BOUND/run-without-end"
 	}
 	return false
 }

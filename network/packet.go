@@ -13,6 +13,7 @@ type Label struct {
 	Kind  uint8  // position in the kinds that were given to Specs
 	Epoch uint64 // a term, or a client and its operation (sim.PairedEpoch)
 	Alias uint64 // the content, for recordings; no lookup uses it
+	Depth uint8  // the sender's count of the responses that have led to this packet; no key or digest has it
 }
 
 // Packet is a packet that was sent. A doubled packet is one Packet that arrives twice. The network

@@ -6,8 +6,11 @@ import "slices"
 // the membership. The simulator asks a core for nothing that is missing here, and judges it by the
 // rules that it follows. The zero value describes a Raft with only figure 2 of the paper.
 type Abilities struct {
-	// ReadIndex: Core.ReadIndex works. Without it, clients read through the log.
+	// ReadIndex: Core.ReadIndex works on each server. Without it and LeaderReads, clients read through the log.
 	ReadIndex bool
+	// LeaderReads: Core.ReadIndex works on the leader, and returns raft.ErrNotLeader on other servers. These
+	// redirect the client. ReadIndex includes this ability.
+	LeaderReads bool
 	// LeaseReads: a leader answers lease reads without a round of messages. Without it, ReadIndex
 	// takes the round for these reads too.
 	LeaseReads bool
@@ -93,6 +96,9 @@ func AllAbilities() Abilities {
 		PreVote: true, CheckQuorum: true, FastCatchUp: true, AsyncWrites: true, Strict: true,
 	}
 }
+
+// ReadsOnLeader reports whether a leader answers reads that bypass the log.
+func (a Abilities) ReadsOnLeader() bool { return a.ReadIndex || a.LeaderReads }
 
 // ChangesMembers reports whether the core can change the membership at all.
 func (a Abilities) ChangesMembers() bool { return a.SingleChanges || a.JointChanges }

@@ -10,7 +10,7 @@ import "raftsim/raft"
 //	ProposeChange(change raft.ConfChange) // SingleChanges, JointChanges
 //	Compact(snapshot raft.SnapshotMeta)   // Snapshots
 //	Transfer(to uint64)                   // Transfer
-//	ReadIndex(name uint64, lease bool)    // ReadIndex
+//	ReadIndex(name uint64, lease bool)    // ReadIndex, LeaderReads
 //
 // If the adapter has the method Deadline() int64, its Raft keeps its own timers. The driver then
 // calls Tick at that time, in each role.
@@ -99,8 +99,8 @@ func (d *Driver) checkAbilities() error {
 		return Error("Abilities.Snapshots needs the adapter's method Compact(raft.SnapshotMeta)")
 	case can.Transfer && !transfers:
 		return Error("Abilities.Transfer needs the adapter's method Transfer(uint64)")
-	case can.ReadIndex && !reads:
-		return Error("Abilities.ReadIndex needs the adapter's method ReadIndex(uint64, bool)")
+	case can.ReadsOnLeader() && !reads:
+		return Error("Abilities.ReadIndex and LeaderReads need the adapter's method ReadIndex(uint64, bool)")
 	case can.ReusedIDs || can.LostEntries:
 		return Error("server.Drive does not support Abilities.ReusedIDs and LostEntries: leave them out")
 	}

@@ -31,7 +31,8 @@ type Core interface {
 	// an error, the transfer may still fail.
 	TransferLeader(now int64, to uint64) error
 	// ReadIndex asks for the index that this server must have applied before it answers a
-	// linearizable read. A server that does not lead gets the index from the leader. The answer is
+	// linearizable read. A server that does not lead gets the index from the leader, or
+	// returns raft.ErrNotLeader if the core has only Abilities.LeaderReads. The answer is
 	// in Ready.Reads under the same context. It always arrives if this server leads, goes on leading
 	// and reaches a majority. It may be missing if messages are lost or the leader changes. lease
 	// allows the leader to answer from its lease, without a round of messages.

@@ -143,7 +143,7 @@ func (c driven) ReadIndex(now int64, context uint64, lease bool) error {
 	switch {
 	case !ok:
 		return raft.ErrUnsupported
-	case c.Status().Lead == raft.None:
+	case c.Status().Lead == raft.None, !c.can.ReadIndex && c.Status().Role != raft.StateLeader:
 		return raft.ErrNotLeader
 	}
 	c.now = now

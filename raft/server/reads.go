@@ -1,6 +1,8 @@
 package server
 
 import (
+	"errors"
+
 	"raftsim/raft"
 	"raftsim/raft/client"
 )
@@ -42,7 +44,8 @@ const readRowBits = 16
 //   - ReadFollower asks the core for an index. Every server accepts it.
 //   - ReadLeader and ReadLease are for the leader. A server that forwards requests does not forward
 //     such a read. Its core asks the leader for the index, and the server answers the client
-//     itself. A server that does not forward requests redirects the client.
+//     itself. A server that does not forward requests redirects the client, and so does one whose
+//     core cannot ask the leader.
 func (s *Server) read(r *client.Request) {
 	if r.Read.Own() && r.Index <= s.applied.Index {
 		s.answerRead(r.Client, r.Seq, r.Attempt, r.Via, r.Command)
@@ -53,8 +56,7 @@ func (s *Server) read(r *client.Request) {
 		if lead == raft.None {
 			s.refuseRead(r.Client, r.Seq, r.Attempt, r.Via)
 		} else {
-			s.refuse(r, client.ReplyRedirect, lead)
-			s.counters.Redirected++
+			s.redirect(r, lead)
 		}
 		return
 	}
@@ -102,10 +104,16 @@ func (s *Server) read(r *client.Request) {
 		}
 		return
 	}
-	if err := s.askIndex(n.context, r.Read == client.ReadLease); err != nil {
+	err := s.askIndex(n.context, r.Read == client.ReadLease)
+	switch {
+	case err == nil:
+		return
+	case errors.Is(err, raft.ErrNotLeader) && lead != raft.None && lead != s.cfg.Raft.ID:
+		s.redirect(r, lead)
+	default:
 		s.refuseRead(r.Client, r.Seq, n.attempt, n.via)
-		s.reads.pending.remove(i)
 	}
+	s.reads.pending.remove(i)
 }
 
 // askIndex asks the core for the index of a read.

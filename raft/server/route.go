@@ -164,8 +164,7 @@ func (s *Server) route(r *client.Request, lead uint64) {
 		s.refuse(r, client.ReplyUnavailable, 0)
 		s.counters.Unavailable++
 	case !s.cfg.Forward || r.Hops > 0:
-		s.refuse(r, client.ReplyRedirect, lead)
-		s.counters.Redirected++
+		s.redirect(r, lead)
 	case !s.room(r):
 		s.busy(r)
 	default:
@@ -174,6 +173,12 @@ func (s *Server) route(r *client.Request, lead uint64) {
 		s.forwardOnce(lead, r)
 		s.counters.Forwarded++
 	}
+}
+
+// redirect tells the client to ask the leader.
+func (s *Server) redirect(r *client.Request, lead uint64) {
+	s.refuse(r, client.ReplyRedirect, lead)
+	s.counters.Redirected++
 }
 
 // who answers with the leader that this server knows, its term, and the members.

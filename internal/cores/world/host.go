@@ -38,7 +38,8 @@ func (n *node) SendMessage(m *raft.Message) {
 	}
 	encoded := raft.AppendMessage(w.stage.Network.Buffer(), m)
 	n.watch.MessageEncoded(m, encoded)
-	w.stage.Network.Send(n.Proc, sim.ProcID(m.To), network.Label{Kind: msgRaft + uint8(m.Type), Epoch: m.Term, Alias: alias}, encoded)
+	label := network.Label{Kind: msgRaft + uint8(m.Type), Epoch: m.Term, Alias: alias, Depth: n.checkEcho(m)}
+	w.stage.Network.Send(n.Proc, sim.ProcID(m.To), label, encoded)
 }
 
 // SendForward implements server.Host.

@@ -38,6 +38,7 @@ type node struct {
 	jitterMax time.Duration // above 0: a fault bounds the random part of election timeouts
 	starts    uint64        // how often a process has started here
 	turns     uint64        // turns (Ready values) of the current call
+	echoes    echoes
 	queue     workQueue
 	backups   [2]backup // for drills, the newer one first
 
@@ -135,6 +136,7 @@ const (
 func (n *node) call(kind callKind, handle uint32, done disk.Completion) (err error) {
 	defer n.recoverPanic()
 	n.turns = 0
+	n.echoes.responds = kind == callMessage || kind == callSync
 	w := n.world
 	switch kind {
 	case callStart:
@@ -157,6 +159,7 @@ func (n *node) call(kind callKind, handle uint32, done disk.Completion) (err err
 		if p.Changed() && (n.message.From != uint64(p.From) || n.message.To != n.id) {
 			return nil // it names another sender or receiver than its connection
 		}
+		n.echoes.depth = p.Label.Depth
 		n.watch.PacketArrived(p.Sent)
 		n.watch.MessageArrived(&n.message)
 	case callRequest:

@@ -3,7 +3,9 @@ package world
 import (
 	"raftsim/faults"
 	"raftsim/internal/run/contract"
+	"raftsim/raft/client"
 	"raftsim/raft/server"
+	"raftsim/scenarios/workload"
 )
 
 // adapt leaves out what the core cannot do, and notes it. The operator and the faults ask the other
@@ -18,7 +20,7 @@ func (w *World) adapt(c *Config) {
 	}
 	w.abilities = *c.Abilities
 	can, reads := &w.abilities, &c.Plan.Reads
-	if asked := reads.Leader + reads.Lease + reads.Follower; !can.ReadIndex {
+	if asked := reads.Leader + reads.Lease + reads.Follower; !can.ReadsOnLeader() {
 		if asked > 0 || c.Plan.FinalReads {
 			w.untried |= contract.UntriedReadIndex
 		}
@@ -26,15 +28,40 @@ func (w *World) adapt(c *Config) {
 		w.lostFinalReads = c.Plan.FinalReads
 		reads.Leader, reads.Lease, reads.Follower, c.Plan.FinalReads = 0, 0, 0, false
 	}
+	if !can.ReadIndex && (reads.Follower > 0 || c.Plan.FinalReads) {
+		w.untried |= contract.UntriedFollowerReads
+		reads.Leader += reads.Follower
+		reads.Follower = 0
+	}
 	if c.Raft.LeaseReads && !can.LeaseReads {
 		c.Raft.LeaseReads = false
-		if can.ReadIndex {
+		if can.ReadsOnLeader() {
 			w.untried |= contract.UntriedLeases
 		}
 	}
 	if c.Server.SnapshotEntries > 0 && !can.Snapshots {
 		w.untried |= contract.UntriedSnapshots
 	}
+}
+
+// clientSession returns the session that the clients call.
+func (w *World) clientSession() workload.Session {
+	if w.abilities.LeaderReads && !w.abilities.ReadIndex {
+		return leaderReadSession{&w.outages}
+	}
+	return &w.outages
+}
+
+// leaderReadSession sends to the leader the follower reads that adapt cannot remove: the final ones, and those of
+// a case's lines. Both kinds are linearizable, so the checks stay the same.
+type leaderReadSession struct{ *outageSession }
+
+// Read implements workload.Session.
+func (s leaderReadSession) Read(choice int64) client.ReadKind {
+	if kind := s.outageSession.Read(choice); kind != client.ReadFollower {
+		return kind
+	}
+	return client.ReadLeader
 }
 
 // lacks returns the forms of a change that the core does not have.

@@ -163,6 +163,7 @@ func (w *World) addServers() error {
 		n := w.nodes[i]
 		*n = node{
 			Machine: n.Machine, world: w, id: id, openReads: n.openReads[:0],
+			echoes:  newEchoes(n.echoes.links, w.slots()),
 			clock:   localclock.StartingAt(initialLocalTime(id)),
 			message: raft.Message{Entries: n.message.Entries[:0]},
 		}
@@ -192,7 +193,7 @@ func (w *World) addClients() error {
 		w.setRoutes(&cfg)
 		proc := stage.ClientBase + sim.ProcID(i+1)
 		kinds := workload.EventKinds{Message: stage.EventMessage, Timer: stage.EventTimer, Final: stage.EventLastOperations}
-		if err := w.clients[i].Reset(&w.stage.Kernel, &w.stage.Network, &w.outages, proc, cfg, w.config.Pace, kinds, msgRequest); err != nil {
+		if err := w.clients[i].Reset(&w.stage.Kernel, &w.stage.Network, w.clientSession(), proc, cfg, w.config.Pace, kinds, msgRequest); err != nil {
 			return err
 		}
 		if cfg.Refresh > 0 {

@@ -55,13 +55,14 @@ const (
 	UntriedTransfers
 	UntriedSnapshots
 	UntriedChanges
+	UntriedFollowerReads
 )
 
 // Names returns what was left out, in words.
 func (u Untried) Names() (names []string) {
 	for i, name := range [...]string{
 		"reads by read index", "reads by lease", "transfers of leadership", "snapshots sent to followers",
-		"changes of the membership",
+		"changes of the membership", "reads at followers",
 	} {
 		if u&(1<<i) != 0 {
 			names = append(names, name)

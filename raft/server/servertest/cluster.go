@@ -12,6 +12,7 @@ import (
 const (
 	electionTimeout = 100 * time.Millisecond
 	heartbeat       = 10 * time.Millisecond
+	minJitter       = 2 * heartbeat // no server begins an election by itself during campaign
 	turnsMax        = 1000
 	patience        = 300 // heartbeat intervals; a leader may bring a follower one entry in each
 	// slowDisk is the number of rounds of messages that a write of n1 takes. Other writes take one.
@@ -81,7 +82,11 @@ type held struct {
 }
 
 func (c *cluster) wrong(format string, values ...any) bool {
-	c.mistakes = append(c.mistakes, c.where+fmt.Sprintf(format, values...))
+	where := c.where
+	if len(c.voters) == 1 && len(c.first) > 1 {
+		where = "in a cluster that has shrunk to one voter: "
+	}
+	c.mistakes = append(c.mistakes, where+fmt.Sprintf(format, values...))
 	return false
 }
 
@@ -99,6 +104,8 @@ func (m *member) wrong(format string, values ...any) bool {
 
 func (m *member) start() bool {
 	cfg := raft.Config{ID: m.id, ElectionTimeout: electionTimeout, HeartbeatInterval: heartbeat}
+	drawn := cfg
+	cfg.Jitter = func(term uint64) time.Duration { return minJitter + (drawn.DrawTimeout(term)-electionTimeout)/2 }
 	if m.cluster.tight {
 		cfg.MaxUncommittedBytes = tightBytes
 	}

@@ -67,11 +67,11 @@ func (c *cluster) try(check func(*cluster) bool) {
 }
 
 func (c *cluster) checkBasics() bool {
-	if c.can.ReadIndex {
+	if c.can.ReadsOnLeader() {
 		c.elected = (*member).askEarly
 	}
 	return c.start(1, 2, 3) && c.elect() && c.answeredEarly() && c.write(20) &&
-		(!c.can.ReadIndex || c.read()) && (!c.can.Transfer || c.transfer()) && c.members[c.leader().id%3].restart() && c.write(5)
+		(!c.can.ReadsOnLeader() || c.read()) && (!c.can.Transfer || c.transfer()) && c.members[c.leader().id%3].restart() && c.write(5)
 }
 
 func (c *cluster) checkReplacing() bool {
@@ -108,8 +108,7 @@ func (c *cluster) add(id uint64, conf raft.ConfState) bool {
 }
 
 func (c *cluster) elect() bool {
-	c.members[0].core.Campaign(c.now)
-	if !c.pass(2) {
+	if !c.campaign(c.members[0]) || !c.pass(2) {
 		return false
 	}
 	if c.leader() == nil {
@@ -117,6 +116,16 @@ func (c *cluster) elect() bool {
 			"no server leads; check State.Role, the fields Type, From, To, Term and Reject of messages, and that Driver.Save gets the term"))
 	}
 	return true
+}
+
+// campaign lets a server stand for election after an election timeout of silence, because the others may refuse
+// their votes until then (thesis §4.2.3). Their own timeouts are longer.
+func (c *cluster) campaign(m *member) bool {
+	if !c.pass(int(electionTimeout / heartbeat)) {
+		return false
+	}
+	m.core.Campaign(c.now)
+	return c.run()
 }
 
 // write proposes commands and waits until all cores have handed them out to be applied.
@@ -178,7 +187,17 @@ func (c *cluster) settle(index uint64) bool {
 
 func (c *cluster) read() bool {
 	leader := c.leader()
-	return c.readFrom(leader, "this core leads") && c.readFrom(c.members[leader.id%3], "this core can ask the leader for the index")
+	follower := c.members[leader.id%3]
+	if !c.readFrom(leader, "this core leads") {
+		return false
+	}
+	if c.can.ReadIndex {
+		return c.readFrom(follower, "this core can ask the leader for the index")
+	}
+	if err := follower.core.ReadIndex(c.now, earlyContext, false); !errors.Is(err, raft.ErrNotLeader) {
+		return follower.wrong("ReadIndex: it returned %v; with Abilities.LeaderReads, a follower must return ErrNotLeader, so that its client asks the leader", err)
+	}
+	return true
 }
 
 // readFrom asks one member for a read index, and reports whether it gets a right one.
@@ -186,7 +205,7 @@ func (c *cluster) readFrom(m *member, can string) bool {
 	const context = 7 << 16
 	committed := c.leader().applied
 	if err := m.core.ReadIndex(c.now, context, false); err != nil {
-		return m.wrong("ReadIndex: it refused a read, although %s: %v", can, err)
+		return m.wrong("ReadIndex: it refused a read, although %s: %v%s", can, err, m.adviceOnReads())
 	}
 	if !c.pass(4) {
 		return false
@@ -200,9 +219,17 @@ func (c *cluster) readFrom(m *member, can string) bool {
 		}
 	}
 	if len(m.reads) == 0 {
-		return m.wrong("ReadIndex: the question was taken, but Ready.Reads never answered it")
+		return m.wrong("ReadIndex: the question was taken, but Ready.Reads never answered it%s", m.adviceOnReads())
 	}
 	return true
+}
+
+// adviceOnReads ends the report on a server that has not answered a read.
+func (m *member) adviceOnReads() string {
+	if m.leads {
+		return ""
+	}
+	return "; if only a leader answers reads, declare Abilities.LeaderReads in place of ReadIndex"
 }
 
 func (c *cluster) transfer() bool {

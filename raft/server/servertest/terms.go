@@ -15,14 +15,13 @@ func (c *cluster) checkOlderLog() bool {
 		return false
 	}
 	c.cutOff = c.leader().id
-	if !c.members[1].restart() { // it would refuse each vote while it knows a leader
+	if !c.members[1].restart() || !late.restart() { // both forget the leader, and begin their timeouts
 		return false
 	}
 	c.elected = func(m *member) {
 		m.wrong("Step: this server is elected although it lacks committed entries; check that Index and LogTerm of a MsgVote, and Reject of a MsgVoteResp, reach the Raft")
 	}
-	late.core.Campaign(c.now)
-	return c.run()
+	return c.campaign(late)
 }
 
 // checkUncommitted restarts a leader whose last entry no other server has.

@@ -109,7 +109,7 @@ func SelectionFor(signature string) Selection {
 	case "LIVE/no-leader", "LIVE/no-progress", "LIVE/no-final-reads", "LIVE/server-answers-no-reads", "LIVE/server-missing",
 		"LIVE/membership-not-reached", "LIVE/silent-leader", "LIVE/acknowledgement-forgotten", "LIVE/work-left-over", "LIVE/change-not-begun",
 		"LIVE/read-without-answer", "LIVE/proposal-without-commit", "LIVE/refused-without-need", "LIVE/operation-without-end",
-		"BOUND/steps-per-run", "BOUND/zero-time-loop", "BOUND/turns-without-end", "BOUND/front-queue", "BOUND/log-not-compacted",
+		"BOUND/steps-per-run", "BOUND/message-storm", "BOUND/zero-time-loop", "BOUND/turns-without-end", "BOUND/front-queue", "BOUND/log-not-compacted",
 		"BOUND/snapshot-removed-too-early", "BOUND/sync-without-need", "BOUND/files-left-open", "BOUND/run-without-end", "ROUTE/forwarded-twice",
 		"ROUTE/forwarded-elsewhere", "ROUTE/answered-by-another", "ROUTE/named-elsewhere", "ROUTE/balanced-elsewhere", "ROUTE/left-its-server",
 		"ROUTE/request-not-kept", "ROUTE/forwarded-after-answer", "ROUTE/loss-not-reported", "ROUTE/too-many-redirects", "ROUTE/asked-otherwise",
