@@ -90,7 +90,7 @@ func (nameFormat) Parse(s string) (sim.Value, error) {
 // onlyTestOf is a scenarios.Delays.Narrow. If the flag --run names subtests, only-test would add the others.
 func (s *System) onlyTestOf(v checker.Violation) (sim.Disturbance, bool) {
 	test := topLevel(v.Test)
-	return sim.Disturbance{Key: sim.MakeKey(purposeOnly, sim.Subject{}), Value: sim.Value{Text: test}}, test != "" && !strings.Contains(s.Flags.Run, "/")
+	return sim.Disturbance{Key: sim.MakeKey(purposeOnly, sim.Subject{}), Value: sim.Value{Text: test}}, test != "" && !strings.Contains(s.Flags.withValues().Run, "/")
 }
 
 // plan says how a run draws its delays. The zero value has none.

@@ -14,6 +14,7 @@ import (
 
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/variables"
 )
 
 // Flags are the flags that change a run, so seed files remember them.
@@ -88,6 +89,10 @@ func (v notedValue) Set(text string) error {
 
 // Check refuses wrong values.
 func (f *Flags) Check() error {
+	return cmp.Or(f.Mask().Error(f.withValues().checkValues()), f.checkVariables())
+}
+
+func (f *Flags) checkValues() error {
 	for _, p := range [...]struct{ name, pattern string }{{"run", f.Run}, {"skip", f.Skip}} {
 		parts := []string{p.pattern}
 		if !strings.ContainsAny(p.pattern, `([\`) { // within these, a slash begins no subtest
@@ -128,11 +133,13 @@ func (f *Flags) Check() error {
 			return fmt.Errorf("--may-skip %q: must be PACKAGE or PACKAGE=TEXT, with the import path of one package", declared)
 		}
 	}
-	return f.checkVariables()
+	return nil
 }
 
 // BuildTags returns the single tags.
-func (f *Flags) BuildTags() []string { return strings.Fields(strings.ReplaceAll(f.Tags, ",", " ")) }
+func (f *Flags) BuildTags() []string {
+	return strings.Fields(strings.ReplaceAll(variables.Expand(f.Tags), ",", " "))
+}
 
 // ConstraintTags returns the tags that build constraints see.
 func (f *Flags) ConstraintTags() []string {

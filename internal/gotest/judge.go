@@ -51,7 +51,7 @@ type judge struct {
 
 func newJudge(w *world) *judge {
 	j := &judge{world: w, failed: map[string]bool{}, falling: map[string][]string{}, since: map[string]sinceFailure{}, said: map[string]string{}}
-	j.Take, j.changed = j.take, w.now()
+	j.Take, j.mask, j.changed = j.take, w.system.mask, w.now()
 	return j
 }
 

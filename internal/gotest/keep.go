@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/variables"
 	"raftsim/scenarios"
 )
 
@@ -21,6 +22,7 @@ type Kept struct {
 	Files   int
 
 	identity string
+	mask     *variables.Mask
 	found    bool // the run has come to the failure
 	copied   bool
 	log      *bufio.Writer
@@ -36,7 +38,7 @@ type hangLog struct {
 // Keep runs a case again. It writes the log and the files of that run beside its seed file, whose path without the
 // extension is stem. The run ends after the real time hang, unless that is 0.
 func (s *System) Keep(c *scenarios.Case, identity, stem string, hang time.Duration) (*Kept, error) {
-	k := &Kept{Log: stem + ".log", Folder: stem + "-files", identity: identity}
+	k := &Kept{Log: stem + ".log", Folder: stem + "-files", identity: identity, mask: s.mask}
 	first, _ := s.hangs.LoadAndDelete(identity)
 	if log, isNoted := first.(hangLog); isNoted && log.seed == c.Seed {
 		k.Excerpt = log.excerpt
@@ -101,6 +103,7 @@ func (k *Kept) copyFile(disk native.Remains, name string) error {
 		return io.ErrUnexpectedEOF
 	}
 	k.Files++
-	to := filepath.Join(k.Folder, filepath.FromSlash(name))
+	to := filepath.Join(k.Folder, filepath.FromSlash(k.mask.Text(name)))
+	k.mask.Blank(content)
 	return errors.Join(os.MkdirAll(filepath.Dir(to), 0o755), os.WriteFile(to, content, 0o644))
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"raftsim/internal/run/variables"
 )
 
 // Line is a line in the output of tests.
@@ -63,6 +65,7 @@ func withoutColours(text string) string {
 type Lines struct {
 	Take func(Line)
 
+	mask      *variables.Mask
 	rest      []byte
 	by        writer // of the current Write
 	restBy    writer
@@ -117,7 +120,7 @@ func (l *Lines) Flush() {
 
 func (l *Lines) end() {
 	text, framed := strings.CutPrefix(string(l.rest), frame)
-	text, l.rest = withoutMarks.Replace(text), l.rest[:0]
+	text, l.rest = l.mask.Text(withoutMarks.Replace(text)), l.rest[:0]
 	line := Line{Text: text, Test: l.test, by: l.restBy}
 	l.inMessage = !framed && (logged.MatchString(text) || l.inMessage && strings.HasPrefix(text, continued))
 	if l.inMessage {

@@ -57,6 +57,7 @@ func (s *System) compilePrograms(ctx context.Context) {
 		source.Package, source.Child = m.source, true
 		program := native.Program{Name: m.name, Folder: s.module.inside(m.folder)}
 		program.Binary, program.Err = buildAndOpen(ctx, source)
+		program.Err = s.Flags.Mask().Error(program.Err)
 		s.programs = append(s.programs, program)
 		s.module.addEmpty(path.Join(program.Folder, m.name))
 	}
@@ -175,9 +176,9 @@ func (c *moduleCode) mainsIn(folder, name string) (all []mainProgram) {
 
 // sourceIn returns what the tests and their children have in common.
 func (s *System) sourceIn(folder string) build.Source {
-	f := &s.Flags
+	f := s.Flags.withValues()
 	return build.Source{
-		Dir: folder, Race: f.Race, ClockTakesTime: f.ClockTakesTime, Tags: f.BuildTags(), Progress: s.Progress,
+		Dir: folder, Race: f.Race, ClockTakesTime: f.ClockTakesTime, Tags: s.Flags.BuildTags(), Progress: s.Progress,
 		Cgo: f.Cgo, LinkerFlags: strings.Fields(f.LinkerFlags),
 	}
 }

@@ -35,7 +35,7 @@ func (s *System) PassesIn(res *scenarios.Result, v checker.Violation) bool {
 
 // skipOfCase returns -test.skip for the flag and the line without-tests.
 func (w *world) skipOfCase() string {
-	return patternOf(setOf(strings.Fields(w.stage.Fates.Ask(keyOfWithout(), 0, 0).Text)), w.system.Flags.Skip)
+	return patternOf(setOf(strings.Fields(w.stage.Fates.Ask(keyOfWithout(), 0, 0).Text)), w.system.Flags.withValues().Skip)
 }
 
 func setOf(tests []string) map[string]bool {

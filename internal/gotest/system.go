@@ -29,6 +29,7 @@ import (
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/run/variables"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -58,6 +59,7 @@ type System struct {
 	Bundled *Bundled
 
 	hash        atomic.Value // a string, after Compile; runs of other packages may ask for it before
+	mask        *variables.Mask
 	hasTestMain bool
 	testCode    func() testCode
 	origin      origin.Origin
@@ -78,7 +80,7 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 	source.Group = s.Group
 	source.Unoptimized = s.Stop.WantsVariables()
 	if s.binary, err = buildAndOpen(ctx, source); err != nil {
-		return err
+		return s.Flags.Mask().Error(err)
 	}
 	shared := cmp.Or(s.Module, new(Module))
 	if ignored := shared.ignoredFlags(ctx); ignored != "" {
@@ -92,6 +94,7 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 }
 
 func (s *System) finishCompile() {
+	s.mask = s.Flags.Mask()
 	s.hasTestMain = s.module.hasTestMain()
 	s.testCode = sync.OnceValue(s.findTestCode)
 	s.readOrigin()
@@ -179,7 +182,7 @@ func (s *System) Describe() scenarios.Description {
 	}}
 	d.Build, d.Lacks = s.build(), s.lacks
 	d.Traits = scenarios.Traits{RunsTests: true, ExplainsHangs: true}
-	d.Traits.ReadsEnvironment = s.Flags.inherited() != nil
+	d.Traits.ReadsEnvironment = len(s.Flags.Variables()) > 0
 	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf}
 	return d
 }

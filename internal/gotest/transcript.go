@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"raftsim/internal/run/variables"
 )
 
 // transcript is the whole output of a run. It is compressed, because the results of several runs wait for their report.
@@ -14,19 +16,29 @@ import (
 type transcript struct {
 	packed bytes.Buffer
 	packer *flate.Writer
+	mask   *variables.Mask
+	open   []byte // a line without an end, which may stop within a value
 }
 
-func newTranscript() *transcript {
-	t := new(transcript)
+func newTranscript(mask *variables.Mask) *transcript {
+	t := &transcript{mask: mask}
 	t.packer, _ = flate.NewWriter(&t.packed, flate.BestSpeed)
 	return t
 }
 
-func (t *transcript) add(b []byte) { _, _ = t.packer.Write(b) }
+func (t *transcript) add(b []byte) {
+	end := bytes.LastIndexByte(b, '\n') + 1
+	if end > 0 {
+		_, _ = t.packer.Write(t.mask.Bytes(append(t.open, b[:end]...)))
+		t.open = t.open[:0]
+	}
+	t.open = append(t.open, b[end:]...)
+}
 
 // close returns the value for scenarios.Result.Output. Its first line has the top-level tests that got their results in a
 // control: see restarts.go.
 func (t *transcript) close(controlled map[string]bool) []byte {
+	_, _ = t.packer.Write(t.mask.Bytes(t.open))
 	_ = t.packer.Close()
 	return append([]byte(strings.Join(slices.Sorted(maps.Keys(controlled)), " ")+"\n"), t.packed.Bytes()...)
 }

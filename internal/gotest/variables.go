@@ -1,59 +1,30 @@
 package gotest
 
-// A variable of Flags.Env gets its value from the environment if it has only a name, and a part of it for each ${env:NAME}. That
-// value may be a secret. So it goes to the tests and into checksums, but into no file and no printed command.
+// Flags has placeholders for the variables of the user, as package variables explains. A variable of Flags.Env that has only a name
+// is one, too.
 
 import (
-	"cmp"
 	"errors"
-	"fmt"
 	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"raftsim/internal/run/variables"
 )
 
-var reference = regexp.MustCompile(`\$\{env:(\w+)\}`)
-
-// shortestSecret keeps words like "true" from being taken for the value of another variable.
-const shortestSecret = 8
-
-// WithoutInheritedValue replaces what a shell has put into a variable. KEY=$KEY becomes KEY, and KEY=a-$TOKEN becomes KEY=a-${env:TOKEN}.
-func WithoutInheritedValue(variable string) string {
-	name, value, _ := strings.Cut(variable, "=")
-	switch {
-	case value == "", reference.MatchString(value):
-		return variable
-	case value == os.Getenv(name):
-		return name
-	}
-	longestFirst := slices.SortedFunc(slices.Values(os.Environ()), func(a, b string) int {
-		return cmp.Or((len(b)-len(variableName(b)))-(len(a)-len(variableName(a))), strings.Compare(a, b))
-	})
-	var pairs []string
-	for _, inherited := range longestFirst {
-		source, text, _ := strings.Cut(inherited, "=")
-		placeholder := "${env:" + source + "}"
-		if len(text) >= shortestSecret && !filepath.IsAbs(text) && reference.FindString(placeholder) == placeholder {
-			pairs = append(pairs, text, placeholder)
-		}
-	}
-	return name + "=" + strings.NewReplacer(pairs...).Replace(value)
-}
-
-// inherited returns the names of the variables that the tests need from the environment.
-func (f *Flags) inherited() (names []string) {
+// Variables returns those that the tests and their build need from the environment.
+func (f *Flags) Variables() []string {
+	names := variables.Names(slices.Concat(f.Env, f.Args, []string{f.Run, f.Skip, f.Tags, f.LinkerFlags})...)
 	for _, variable := range f.Env {
 		if variable == variableName(variable) {
 			names = append(names, variable)
 		}
-		for _, match := range reference.FindAllStringSubmatch(variable, -1) {
-			names = append(names, match[1])
-		}
 	}
 	return names
 }
+
+// Mask returns the mask for those variables.
+func (f *Flags) Mask() *variables.Mask { return variables.NewMask(f.Variables()) }
 
 // checkVariables keeps the last variable of each name.
 func (f *Flags) checkVariables() error {
@@ -64,34 +35,28 @@ func (f *Flags) checkVariables() error {
 			return errors.New("--env: must be NAME or NAME=VALUE, and has no name")
 		}
 		kept = slices.DeleteFunc(kept, func(earlier string) bool { return variableName(earlier) == name })
-		kept = append(kept, WithoutInheritedValue(variable))
+		kept = append(kept, variable)
 	}
 	f.Env = kept
 	return nil
 }
 
-// CheckEnvironment refuses a variable that has no value. Only a command that makes runs needs them.
-func (f *Flags) CheckEnvironment() error {
-	for _, name := range f.inherited() {
-		if _, isSet := os.LookupEnv(name); !isSet {
-			return fmt.Errorf("the tests need the variable %q (--env), which is not set: set it in your shell", name)
-		}
-	}
-	return nil
-}
-
-// withValues returns the flags with each variable as NAME=VALUE.
+// withValues returns the flags without placeholders, and with each variable as NAME=VALUE.
 func (f *Flags) withValues() *Flags {
 	all := *f
-	all.Env = slices.Clone(f.Env)
-	for i, variable := range all.Env {
+	all.Env, all.Args = slices.Clone(f.Env), slices.Clone(f.Args)
+	for i, variable := range f.Env {
 		if variable == variableName(variable) {
 			all.Env[i] += "=" + os.Getenv(variable)
-			continue
+		} else {
+			all.Env[i] = variables.Expand(variable)
 		}
-		all.Env[i] = reference.ReplaceAllStringFunc(variable, func(placeholder string) string {
-			return os.Getenv(reference.FindStringSubmatch(placeholder)[1])
-		})
+	}
+	for i, argument := range f.Args {
+		all.Args[i] = variables.Expand(argument)
+	}
+	for _, text := range []*string{&all.Run, &all.Skip, &all.Tags, &all.LinkerFlags} {
+		*text = variables.Expand(*text)
 	}
 	return &all
 }

@@ -3,10 +3,12 @@
 package servers
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"path/filepath"
 
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
@@ -16,11 +18,16 @@ import (
 //
 // flags are those that seed files remember, each as FLAG=VALUE: "--server-version=v1.2.3", "--setting=cache=10",
 // "--server-arg=-no-sync". A relative --server-dir begins at the folder of the cluster.toml.
+// ${env:NAME} in such a flag is the value of a variable, which no seed file gets.
 //
-// It returns an error for a wrong file or flag, for a program that does not compile, and on other platforms than linux/amd64 and linux/arm64.
+// It returns an error for a wrong file or flag, for a variable that is not set,
+// for a program that does not compile, and on other platforms than linux/amd64 and linux/arm64.
 func Scenarios(ctx context.Context, path string, flags ...string) ([]scenarios.Scenario, error) {
-	set, err := programs.Open(path, flags)
+	set, err := programs.Open(path, variables.WithPlaceholders(flags))
 	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(set.File.CheckVariables(), variables.Check(set.Variables()...)); err != nil {
 		return nil, err
 	}
 	if err := set.Compile(ctx); err != nil {

@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/cli/exit"
 	"raftsim/internal/cli/subject"
 	"raftsim/internal/cli/target"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )
@@ -71,6 +72,7 @@ func MainOf(cat *scenarios.Catalogue, o Options, args []string, stdout, stderr i
 		serve(cat)
 		return ExitPass
 	}
+	args = variables.WithPlaceholders(args)
 	command := o.Name
 	if o.Name == "" {
 		o.Name = strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe")

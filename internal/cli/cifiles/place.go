@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/run/variables"
 	"raftsim/internal/tools/campaign"
 )
 
@@ -164,7 +165,7 @@ func (p *place) buildFromSource(program Program) error {
 	p.build = fmt.Sprintf(`	rm -rf simrun-ci/raftsim
 	git clone --quiet --no-checkout -- %s simrun-ci/raftsim
 	git -C simrun-ci/raftsim checkout --quiet %s
-	go build -C simrun-ci/raftsim/%s -o "$PWD/$program" %s`, campaign.Quoted(program.Source), cmp.Or(program.Commit, "HEAD"), module, program.Package)
+	go build -C simrun-ci/raftsim/%s -o "$PWD/$program" %s`, variables.ForShell(campaign.Quoted(program.Source)), cmp.Or(program.Commit, "HEAD"), module, program.Package)
 	return nil
 }
 

@@ -19,6 +19,7 @@ import (
 	"raftsim/internal/cli/subject"
 	"raftsim/internal/engine/build"
 	"raftsim/internal/gotest"
+	"raftsim/internal/run/variables"
 )
 
 // packedTests describes the Go tests of a bundle.
@@ -44,11 +45,11 @@ type packedPackage struct {
 }
 
 func (s *source) packTests(cmd *cobra.Command, w *bundle.Writer) error {
-	if err := cmp.Or(refuseInherited(cmd, "a bundle of Go tests", "format", "race"), s.packedFlags.Check()); err != nil {
+	if err := cmp.Or(refuseInherited(cmd, "a bundle of Go tests", "format", "race"), s.packedFlags.Check(), variables.Check(s.packedFlags.Variables()...)); err != nil {
 		return err
 	}
 	flags := s.packedFlags
-	all := packedTests{Patterns: cmd.Flags().Args(), Tags: flags.BuildTags(), ClockTakesTime: flags.ClockTakesTime}
+	all := packedTests{Patterns: cmd.Flags().Args(), Tags: strings.Split(flags.Tags, ","), ClockTakesTime: flags.ClockTakesTime}
 	all.Cgo, all.LinkerFlags = flags.Cgo, flags.LinkerFlags
 	all.Race, _ = cmd.Flags().GetBool("race")
 	packages, untested, err := listPackages("", flags, all.Patterns)
@@ -117,6 +118,7 @@ func readPackedTests(flag *bundle.Flag) (*packedTests, error) {
 
 // find returns the builds for some flags and patterns of packages.
 func (all *packedTests) find(flags gotest.Flags, patterns []string) (found []packedPackage, err error) {
+	packed := gotest.Flags{Tags: strings.Join(all.Tags, ",")}
 	set := func(tags []string) []string { return slices.Compact(slices.Sorted(slices.Values(tags))) }
 	switch {
 	case flags.Race && !all.Race:
@@ -125,9 +127,9 @@ func (all *packedTests) find(flags gotest.Flags, patterns []string) (found []pac
 		return nil, bundle.Lacks(fmt.Sprint("--clock-takes-time=", flags.ClockTakesTime))
 	case flags.Cgo != all.Cgo:
 		return nil, bundle.Lacks(fmt.Sprint("--cgo=", flags.Cgo))
-	case flags.LinkerFlags != all.LinkerFlags:
+	case variables.Expand(flags.LinkerFlags) != variables.Expand(all.LinkerFlags):
 		return nil, bundle.Lacks(fmt.Sprintf("--linker-flags=%q", flags.LinkerFlags))
-	case !slices.Equal(set(flags.BuildTags()), set(all.Tags)):
+	case !slices.Equal(set(flags.BuildTags()), set(packed.BuildTags())):
 		return nil, bundle.Lacks(fmt.Sprintf("--tags=%q", flags.Tags))
 	}
 	builds := slices.DeleteFunc(slices.Clone(all.Packages), func(p packedPackage) bool { return p.Race != flags.Race })
@@ -178,6 +180,9 @@ func (t *testCommand) bundledPackages() (tested []*testedPackage, err error) {
 	}
 	if !t.cmd.Flags().Changed("linker-flags") {
 		t.flags.LinkerFlags = all.LinkerFlags
+	}
+	if err := variables.Check(t.flags.Variables()...); err != nil {
+		return nil, err
 	}
 	patterns := t.cmd.Flags().Args()
 	if len(patterns) == 0 {

@@ -46,6 +46,9 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 		c = s.opened[same]
 	}
 	if r.Runs && !c.compiled {
+		if err := c.checkVariables(m); err != nil {
+			return nil, err
+		}
 		if r.RealServers {
 			c.system.PreferProgramsOf(m.text)
 		}
@@ -101,6 +104,14 @@ func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
 	}
 	c.catalogue, err = scenarios.NewCatalogue(c.system.Scenarios()...)
 	return c, err
+}
+
+// checkVariables refuses a variable that is not set, with the line that needs it.
+func (c *openedCluster) checkVariables(m remembered) error {
+	if err := c.file.CheckVariables(); err != nil {
+		return err
+	}
+	return m.checkVariables(c.system.Variables())
 }
 
 // compile builds the programs, and says where the runs may differ from what the flags suggest.

@@ -171,8 +171,8 @@ func (s *source) openTestsOf(r subject.Request, m remembered) (*subject.Subject,
 	if err := errors.Join(refuseInherited(r.Command, "a seed file of Go tests", "env", "format", "debug", "bundle"), flags.Check()); err != nil {
 		return nil, err
 	}
-	if err := flags.CheckEnvironment(); err != nil && r.Runs {
-		return nil, fmt.Errorf("%s: %w", m.file, err)
+	if err := m.checkVariables(flags.Variables()); err != nil && r.Runs {
+		return nil, err
 	}
 	key := strings.Join(lines, "\n")
 	system := s.tests[key]
@@ -187,7 +187,7 @@ func (s *source) openTestsOf(r subject.Request, m remembered) (*subject.Subject,
 	tests, err := subjectOf(system)
 	tests.Call.Arguments = s.bundle.Arguments()
 	for _, variable := range s.env {
-		tests.Call.Arguments = append(tests.Call.Arguments, "--env="+gotest.WithoutInheritedValue(variable))
+		tests.Call.Arguments = append(tests.Call.Arguments, "--env="+variable)
 	}
 	return tests, err
 }

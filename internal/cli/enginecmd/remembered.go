@@ -12,6 +12,7 @@ import (
 
 	"raftsim/internal/cli/subject"
 	"raftsim/internal/run/seedflags"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/programs"
 	"raftsim/scenarios"
@@ -59,6 +60,23 @@ func (m *remembered) refuse(flag string, err error) error {
 		return slices.Equal(seedflags.Read("-- case.toml --\n"+line), []string{flag})
 	})
 	return &scenarios.FileError{File: m.file, Line: line, Problem: sim.Printable(err.Error())}
+}
+
+// checkVariables refuses a variable that is not set. If the seed file has asked for it, the error has that line.
+func (m *remembered) checkVariables(names []string) error {
+	for _, name := range names {
+		err := variables.Check(name)
+		if err == nil {
+			continue
+		}
+		for _, flag := range seedflags.Read(m.text) {
+			if flag == "--env="+name || slices.Contains(variables.Names(flag), name) {
+				return m.refuse(flag, err)
+			}
+		}
+		return err
+	}
+	return nil
 }
 
 // choose changes a file as the command says, and as the seed file says where the command does not.

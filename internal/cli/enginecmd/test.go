@@ -19,6 +19,7 @@ import (
 	"raftsim/internal/gotest"
 	"raftsim/internal/report/status"
 	"raftsim/internal/run/further"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/tools/campaign"
 )
 
@@ -181,7 +182,7 @@ func (t *testCommand) checkArgs() error {
 
 // run runs the tests of the packages that the command line names.
 func (t *testCommand) run() error {
-	if err := cmp.Or(refuseInherited(t.cmd, t.cmd.CommandPath(), "env", "format", "race", "bundle"), t.flags.Check(), t.flags.CheckEnvironment()); err != nil {
+	if err := cmp.Or(refuseInherited(t.cmd, t.cmd.CommandPath(), "env", "format", "race", "bundle"), t.flags.Check(), variables.Check(t.flags.Variables()...)); err != nil {
 		return err
 	}
 	for _, idle := range idleFlags {

@@ -109,7 +109,7 @@ func runGo(ctx context.Context, folder string, flags gotest.Flags, args ...strin
 	c.Dir, c.Stderr = folder, &said
 	output, err := tether.Output(c)
 	if err != nil {
-		return "", errors.New("go " + args[0] + ": " + cmp.Or(redact.URLs(strings.TrimSpace(said.String())), err.Error()))
+		return "", flags.Mask().Error(errors.New("go " + args[0] + ": " + cmp.Or(redact.URLs(strings.TrimSpace(said.String())), err.Error())))
 	}
 	return string(output), nil
 }

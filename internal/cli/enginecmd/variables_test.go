@@ -1,11 +1,16 @@
 package enginecmd
 
 import (
+	"compress/gzip"
+	"encoding/base64"
+	"encoding/hex"
+	"io"
 	"io/fs"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -14,25 +19,90 @@ import (
 
 const licensedTest = `package mine
 
-import ("os"; "testing")
+import ("flag"; "os"; "testing")
+
+var token = flag.String("token", "", "")
 
 func TestLicensed(t *testing.T) {
-	if len(os.Getenv("LICENSE")) == 11 && os.Getenv("MODE") == "typed" {
-		t.Error("it has both")
+	licence := os.Getenv("LICENSE")
+	t.Logf("reads are linearizable with %q", os.Args)
+	for _, b := range []byte(licence + "\n") {
+		os.Stdout.Write([]byte{b})
+	}
+	os.WriteFile("/data/"+licence, []byte(*token), 0o644)
+	if len(licence) == 11 && os.Getenv("MODE") == "typed" {
+		t.Errorf("it has %s and %q", licence, *token)
 	}
 }
 `
 
+// awkwardSecret needs an escape in each format. Each spelling still has its middle.
+const awkwardSecret, middleOfSecret = `/a"<b>&'\zqxjvkwy+é$`, "zqxjvkwy"
+
+// scanFiles fails if a file below the current folder has one of some texts, in its name or its content.
+func scanFiles(t *testing.T, printed string, texts ...string) {
+	t.Helper()
+	must(0, os.WriteFile("printed.txt", []byte(printed), 0o644))
+	must(0, filepath.WalkDir(".", func(name string, entry fs.DirEntry, err error) error {
+		content := name
+		if err == nil && entry.Type().IsRegular() {
+			content += unpacked(textOf(name))
+		}
+		for _, text := range texts {
+			if at := strings.Index(content, text); at >= 0 {
+				t.Errorf("%s has the value: %q", name, content[max(0, at-80):at+len(text)])
+			}
+		}
+		return err
+	}))
+}
+
+// gzipInBase64 matches the data of a page.
+var gzipInBase64 = regexp.MustCompile(`H4sI[A-Za-z0-9+/]+=*`)
+
+// unpacked returns a text, and all that it has in compressed form.
+func unpacked(text string) string {
+	parts := []io.Reader{strings.NewReader(text)}
+	for _, data := range gzipInBase64.FindAllString(text, -1) {
+		parts = append(parts, base64.NewDecoder(base64.StdEncoding, strings.NewReader(data)))
+	}
+	for _, part := range parts {
+		if zipped, err := gzip.NewReader(part); err == nil {
+			text += string(must(io.ReadAll(zipped)))
+		}
+	}
+	return text
+}
+
+// lacksVariable expects one line that names the variable and its place.
+func lacksVariable(t *testing.T, command, place, name string) {
+	t.Helper()
+	must(0, os.Unsetenv(name))
+	if out := simrun(t, cli.ExitUsage, command, place, `"`+name+`"`, "not set"); strings.Count(out, "\n") != 1 {
+		t.Errorf("not one line:\n%s", out)
+	}
+}
+
 func TestValuesOfTheEnvironmentStayOutOfFilesAndCommands(t *testing.T) {
 	buildsServers(t)
+	t.Setenv("OTHER", awkwardSecret)
+	t.Run("Go tests", valuesStayOutOfTheFilesOfTests)
+	t.Run("real servers", valuesStayOutOfTheFilesOfServers)
+}
+
+func valuesStayOutOfTheFilesOfTests(t *testing.T) {
 	enterModule(t, map[string]string{"a_test.go": licensedTest})
+	t.Setenv("CONSISTENCY", "linearizable")
 	const secret = "made-up-key"
 	t.Setenv("LICENSE", secret)
 	var printed string
 	for _, flags := range []string{"LICENSE --store store", "LICENSE -json", "LICENSE --format junit", "LICENSE=" + secret + " --format json"} {
-		printed += simrun(t, cli.ExitViolation, "test -count 2 --env MODE=typed --env "+flags)
+		printed += simrun(t, cli.ExitViolation, "test -count 2 -v --skip=x"+secret+" --env MODE=typed --env "+flags+" -args -token=linearizable:"+awkwardSecret)
 	}
 	file := must(filepath.Glob("simrun-out/*.seed"))[0]
+	if text := textOf(file); !strings.Contains(text, "it has ${env:LICENSE} and") || strings.Contains(text, "CONSISTENCY") {
+		t.Errorf("wrong placeholders:\n%s", text)
+	}
 	t.Setenv("PART", secret[:10])
 	printed += simrun(t, cli.ExitViolation, "test -count 1 --out others --env MODE=typed --env LICENSE="+secret[:10]+"! --env OTHER=a-"+secret)
 	printed += simrun(t, cli.ExitViolation, "replay "+must(filepath.Glob("others/*.seed"))[0], "this is the same run")
@@ -42,21 +112,53 @@ func TestValuesOfTheEnvironmentStayOutOfFilesAndCommands(t *testing.T) {
 	for _, command := range []string{"explain", "shrink --time 0", "view --out page.html", "export --record -o a.record", "export --folder report"} {
 		printed += simrun(t, cli.ExitPass, command+" "+file)
 	}
-	must(0, os.WriteFile("printed.txt", []byte(printed), 0o644))
-	must(0, filepath.WalkDir(".", func(name string, entry fs.DirEntry, err error) error {
-		if err == nil && !entry.IsDir() && strings.Contains(textOf(name), secret[:10]) {
-			t.Errorf("%s has the value", name)
-		}
-		return err
-	}))
+	scanFiles(t, printed, secret[:10], middleOfSecret)
 
-	must(0, os.Unsetenv("LICENSE"))
-	if out := simrun(t, cli.ExitUsage, "replay "+file, `"LICENSE"`, "not set"); strings.Count(out, "\n") != 1 {
-		t.Errorf("not one line:\n%s", out)
-	}
-	simrun(t, cli.ExitViolation, "replay --env LICENSE=another-key "+file, "reproduced")
+	lacksVariable(t, "replay "+file, file+":", "LICENSE")
+	t.Setenv("LICENSE", "another-key")
+	simrun(t, cli.ExitViolation, "replay "+file, "reproduced")
 	t.Setenv("LICENSE", "short")
 	simrun(t, cli.ExitInconclusive, "replay "+file, "cannot tell", "have not changed")
+}
+
+// talkativeStart makes the starter's server write all its secrets, and end with them in its first life.
+const talkativeStart = `licence, zone := flag.String("licence", "", ""), flag.String("zone", "", "")
+	flag.Parse()
+	told := fmt.Sprintf("%q %s %x", os.Args, os.Environ(), *licence)
+	log.Print(told)
+	check(os.WriteFile("/data/server.log", []byte("00:00:00 "+told+"\n"), 0o644))
+	check(os.WriteFile("/data/"+*zone, nil, 0o644))
+	if len(*licence) == 22 && len(*zone) == 13 && len(os.Getenv("PIN")) == 12 {
+		time.AfterFunc(50*time.Millisecond, func() { panic("expired: " + *licence + " " + os.Getenv("PIN")) })
+	}`
+
+func valuesStayOutOfTheFilesOfServers(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("PIN", "made-up-4711")
+	t.Setenv("ZONE", "made-up-north")
+	simrun(t, cli.ExitPass, "init cluster .")
+	edit("sim/server/main.go", "flag.Parse()", talkativeStart)
+	edit("sim/server/main.go", `"sync"`, `"sync"; "time"`)
+	edit("cluster.toml", `# env = { LOG_LEVEL = "info" }`, `env = { PIN = "${env:PIN}" }`)
+	edit("cluster.toml", `"-data=/data"`, `"-data=/data", "-zone=${setting zone}"`)
+	edit("cluster.toml", "[settings]", "[settings]\nzone = { values = ['a'] }")
+	flags := "--cluster . --server-arg=-licence=$" + awkwardSecret + " --setting zone=made-up-north "
+	printed := simrun(t, cli.ExitViolation, flags+"run calm --seed 1 --save one.seed --format junit", "expired: $${env:OTHER} ${env:PIN}")
+	printed += simrun(t, cli.ExitViolation, flags+"campaign calm --seeds 1 --workers 1 --shrink 0 --experiments off --out cases --store store --format json")
+	printed += simrun(t, cli.ExitViolation, "replay one.seed", "this is the same run")
+	for _, format := range []string{"text -v", "markdown", "html", "json", "junit"} {
+		printed += simrun(t, cli.ExitViolation, "report store --format "+format)
+	}
+	for _, command := range []string{"explain", "view --out page.html", "export --record -o a.record", "export --go -o one_test.go", "export --folder report"} {
+		printed += simrun(t, cli.ExitPass, command+" one.seed")
+	}
+	scanFiles(t, printed, "made-up", middleOfSecret, hex.EncodeToString([]byte(middleOfSecret)))
+
+	t.Setenv("ZONE", "made-up-elsewhere")
+	simrun(t, cli.ExitInconclusive, "replay --search 1 one.seed", "cannot tell", "have not changed")
+	lacksVariable(t, "replay one.seed", "one.seed:", "OTHER")
+	lacksVariable(t, "--cluster . run calm", "cluster.toml:12:", "PIN")
+	simrun(t, cli.ExitPass, "--cluster . list")
 }
 
 func TestErrorsOfBuildsLackTheCredentialsOfAProxy(t *testing.T) {

@@ -180,7 +180,7 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 	case s.Unchanged:
 		all = append(all, "The program has not changed, so this is not a fix. Another raftsim or Go can move the runs: raise --search, or search again.")
 	case s.OtherValues:
-		all = append(all, "The tests have not changed, but a flag or the value of a variable from --env has. Set the values with which they failed.")
+		all = append(all, "The programs have not changed, but a flag, a key or the value of a variable has. Set the values with which they failed.")
 	case s.IsUndecided():
 		all = append(all, fmt.Sprintf("Inconclusive: %s. In the first, %s.", layout.Counted(uint64(s.Undecided), "similar run"), sim.Printable(s.Why)))
 	case s.OtherStart:

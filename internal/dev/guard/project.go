@@ -126,6 +126,7 @@ var table = []room{
 	{name: "internal/run/disk", floor: 1, deterministic: true, imports: []string{"sim", "raft/vfs"}},
 	{name: "scenarios/record", floor: 1, deterministic: true, imports: []string{"sim", "checker", "internal/run/kind"}},
 	{name: "internal/run/machinecopy", floor: 4, imports: []string{"sim", "scenarios/record", "internal/run/kind"}},
+	{name: "internal/run/variables", floor: 4, imports: []string{"scenarios/record", "internal/run/contract", "internal/run/kind", "internal/run/machinecopy"}},
 	{name: "internal/check/names", floor: 1, imports: []string{"sim", "checker", "internal/crash/panicstack"}},
 	{name: "internal/report/faultname", floor: 1, imports: []string{"sim"}},
 
@@ -180,7 +181,7 @@ var table = []room{
 	{name: "internal/report/nightreport", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/shrink"}},
 	{name: "internal/cli/subject", floor: 6, imports: []string{"sim", "internal/bundle", "internal/check/evidence", "internal/report/status", "internal/report/summary", "internal/run/further", "internal/run/redact", "scenarios", "internal/tools/campaign", "scenarios/record"}},
 	{name: "internal/run/recordfile internal/tools/measure internal/tools/shrink internal/tools/likelihood", floor: 6, below: 6},
-	{name: "internal/cli/cifiles", floor: 6, imports: []string{"internal/cli/subject", "internal/tools/campaign"}},
+	{name: "internal/cli/cifiles", floor: 6, imports: []string{"internal/run/variables", "internal/cli/subject", "internal/tools/campaign"}},
 	{name: "internal/store", floor: 6, imports: []string{"internal/run/seedflags", "internal/check/evidence", "internal/check/fisher", "internal/check/names", "internal/crash/fingerprint", "internal/past/oldnames", "internal/past/webassembly"}},
 	{name: "internal/past/oldnames", floor: 6, imports: []string{"checker", "internal/check/names"}}, // only the readers of files import it
 	{name: "internal/store/plaindata", floor: 6},
@@ -255,7 +256,7 @@ var table = []room{
 		"internal/servers/clusterfile", "internal/servers/journal", "internal/servers/losses", "internal/servers/output",
 	}},
 	{name: "internal/servers/firstdisk", floor: 6, imports: []string{
-		"sim", "internal/engine/cache", "internal/engine/linux/...", "internal/engine/native", "internal/servers/clusterfile", "internal/servers/exits", "internal/servers/output",
+		"sim", "internal/run/variables", "internal/engine/cache", "internal/engine/linux/...", "internal/engine/native", "internal/servers/clusterfile", "internal/servers/exits", "internal/servers/output",
 	}},
 	{name: "internal/servers/unreached", floor: 6, imports: []string{"internal/check/evidence", "internal/engine/native", "internal/engine/program", "internal/servers/clusterfile"}},
 	{name: "internal/servers/defects", floor: 6, imports: []string{"checker", "internal/check/names", "internal/engine/build", "internal/engine/program"}},
@@ -284,7 +285,7 @@ var table = []room{
 	{name: "cmd/simrun/cli", floor: 12, below: 12},
 	{name: "cmd/simrun", floor: 12, below: 7, imports: []string{"cmd/simrun/cli", "internal/cli/enginecmd"}},
 	{name: "internal/cli/enginecmd internal/dev/knownbugs", floor: 12, below: 7, imports: []string{"cmd/simrun/cli"}},
-	{name: "scenarios/servers", floor: 12, imports: []string{"scenarios", "internal/servers/cluster", "internal/servers/programs"}},
+	{name: "scenarios/servers", floor: 12, imports: []string{"scenarios", "internal/run/variables", "internal/servers/cluster", "internal/servers/programs"}},
 	// The example of docs/raft/your-own-raft.md is copied out of this module.
 	{name: "scenarios/naive", floor: 12, imports: []string{"raft", "raft/server", "scenarios", "cmd/simrun/cli"}},
 

@@ -27,6 +27,7 @@ type Collector struct {
 	Events *record.Writer // for the run
 	// Report returns further files for the folder of a moment, by their paths. It may be nil.
 	Report func(*record.Record, Moment) map[string][]byte
+	Mask   Mask // may be nil
 
 	snapshots []snapshot // in the order of time
 	taken     int

@@ -54,7 +54,7 @@ func (c *Collector) Write(dir string, r *record.Record) (written []Folder, err e
 	}
 	defer root.Close()
 	for _, s := range c.snapshots {
-		f := Folder{Path: filepath.Join(dir, s.Folder()), Machines: s.machines}
+		f := Folder{Path: filepath.Join(dir, s.Folder()), Machines: c.masked(s.machines)}
 		texts := c.linesUntil(s, r)
 		if c.Report != nil {
 			report := c.Report(r, s.Moment)

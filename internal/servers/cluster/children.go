@@ -107,7 +107,7 @@ func (n *node) killsCaller(child *native.Process, call, path string) bool {
 	if !w.nemesis.Active() || w.nemesis.Excepts(n.Proc, nemesis.PurposeKillCaller) || !w.MayStop(n.Proc) {
 		return false
 	}
-	fault := w.nemesis.ChildCalls(n.Proc, call, path)
+	fault := w.nemesis.ChildCalls(n.Proc, call, w.system.mask.Text(path))
 	if fault == nil {
 		return false
 	}

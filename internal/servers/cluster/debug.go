@@ -13,7 +13,7 @@ type stoppedWorld struct{ *world }
 // Run implements scenarios.World.
 func (w stoppedWorld) Run(v *sim.Vocabulary, t scenarios.Task) (*contract.Outcome, error) {
 	w.debugStop = w.system.TakeStop()
-	return w.world.Run(v, t.Config)
+	return w.system.mask.Run(t.Config, func(c contract.Config) (*contract.Outcome, error) { return w.world.Run(v, c) })
 }
 
 // startProcess starts the program of a life.

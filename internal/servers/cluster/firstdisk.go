@@ -44,7 +44,7 @@ func (n *node) runAlone(s *clusterfile.Step) error {
 		Patience: w.system.patience, User: n.user(), UserName: n.role.User, Homes: n.homes(),
 	}
 	disk, err := w.system.firstDisks.Run(firstdisk.Command{
-		Step: s, Server: n.Proc, Program: binary, Machine: alone, Given: n.filesOfTable(), Made: n.made,
+		Step: s, Server: n.Proc, Program: binary, Machine: alone, Given: n.filesOfTable(), Made: n.made, Mask: w.system.mask,
 		Advice: func() string { return w.system.StartAdvice(binary) },
 	})
 	if err != nil {

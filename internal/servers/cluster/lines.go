@@ -13,6 +13,7 @@ func (n *node) readOutput(l *life) {
 	w := n.world
 	c := output.Config{
 		Run: &w.stage, Journal: w.journal, Tracer: w.config.Tracer, Who: n.Proc, Timeout: w.file.Timeout, GivesUp: n.role.GivesUp, Owner: owner{n, l},
+		Mask: w.system.mask,
 	}
 	if !n.isClient() {
 		c.History = w.logged
@@ -39,7 +40,7 @@ func (o owner) Writes(line output.Line) {
 		cue = line.Raw
 	}
 	if !o.isClient() {
-		o.logged(l, cue)
+		o.logged(l, o.world.system.mask.Bytes(cue)) // seed files have its words
 		o.noteForming(cue)
 	}
 	l.logReady = l.logReady || clusterfile.LineHas(cue, l.readyLog)

@@ -7,6 +7,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/engine/linux/system"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
 	"raftsim/internal/servers/judge"
@@ -45,7 +46,7 @@ func (n *node) tableOf(c *clusterfile.RequestClient, asks func(*node) bool) requ
 	w, t := n.world, c.Table
 	t.Settings = make(map[string]string)
 	for i, s := range w.file.Settings {
-		t.Settings[s.Name] = w.values[i]
+		t.Settings[s.Name] = variables.Expand(w.values[i])
 	}
 	for _, s := range w.servers() {
 		t.Servers = append(t.Servers, requests.Server{

@@ -131,11 +131,11 @@ func (w *world) stepExited(exit native.Exit) {
 	case exit.Code == requests.StepOwnError && a.step.Client != nil:
 		w.fail(a.server.Proc, fmt.Errorf("raftsim's client cannot do %s: %s", w.nameOfStep(a.step), printed))
 	case exit != native.Exit{} && a.step.Client != nil:
-		w.endAttempt(errors.New(printed), map[int]stepDoubt{requests.StepUnclear: unclear, requests.StepUnanswered: unanswered}[exit.Code])
+		w.endAttempt(errors.New(w.system.mask.Text(printed)), map[int]stepDoubt{requests.StepUnclear: unclear, requests.StepUnanswered: unanswered}[exit.Code])
 	case !a.step.Accepts(exit, printed):
-		w.endAttempt(errors.New(exits.FailureOfCommand(exit, printed)), unclear)
+		w.endAttempt(errors.New(exits.FailureOfCommand(exit, w.system.mask.Text(printed))), unclear)
 	default:
-		lack := w.steps.capture(a.step, a.server.Proc, &a.output)
+		lack := w.system.mask.Error(w.steps.capture(a.step, a.server.Proc, &a.output))
 		if own := &a.server.steps; lack != nil && own.lacked == "" {
 			own.lacked = lack.Error()
 		}

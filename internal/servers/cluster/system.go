@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/counters"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/exits"
 	"raftsim/internal/servers/experiments"
@@ -31,12 +32,23 @@ type System struct {
 	*programs.Set
 
 	patience    time.Duration // see native.Config; only tests set it
+	mask        *variables.Mask
 	firstDisks  firstdisk.Kept
 	experiments experiments.Cache
 }
 
 // NewSystem returns the system that runs some programs. It needs them compiled only for its runs.
-func NewSystem(p *programs.Set) *System { return &System{Set: p} }
+func NewSystem(p *programs.Set) *System {
+	s := &System{Set: p, mask: variables.NewMask(p.Variables())}
+	for _, r := range p.File.Roles { // these texts must match lines that are masked
+		for _, parts := range [][]string{r.MayExit.Parts, r.MayRecover.Parts} {
+			for i, part := range parts {
+				parts[i] = s.mask.Text(part)
+			}
+		}
+	}
+	return s
+}
 
 // PreferProgramsOf makes Compile build the programs for the text of a seed file, and not those for new cases.
 // The command reports the mistakes of the file later.
@@ -142,7 +154,7 @@ func (s *System) Describe() scenarios.Description {
 		Records: true, Chaotic: true, Simpler: nemesis.SimplerFaults, EndsEarly: true, ListsOperations: true,
 		Build: s.Build(), Prepare: s.Prepare, Lacks: s.Lacks, Futile: s.futile, Drawn: s.drawn, Flags: s.Remembered(),
 		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(s.File), Epochs: epochs,
-		Traits: scenarios.Traits{NeedsMostFaults: true},
+		Traits: scenarios.Traits{NeedsMostFaults: true, ReadsEnvironment: len(s.Variables()) > 0},
 	}
 	if s.DefersUpgrades() {
 		d.PrepareRun = s.PrepareRun

@@ -14,7 +14,7 @@ import (
 func (w *world) newWorkload(v *sim.Vocabulary, c contract.Config) *workload.Workload {
 	f := w.file
 	load := workload.Config{
-		Run: &w.stage, Journal: w.journal, Cluster: w, Nemesis: w.nemesis,
+		Run: &w.stage, Journal: w.journal, Cluster: w, Nemesis: w.nemesis, Mask: w.system.mask,
 		File: f.Name(), Seed: c.Seed, Window: c.Window, Servers: nemesis.ServerIDs(c.Servers), Keys: c.Plan.Keys, Pace: c.Pace,
 		Timeout: c.OperationTimeout, Budget: c.Budget, Recovery: w.recovery(), Settling: f.Timeout, Control: w.switches.Control,
 		Diversion: w.diversion, Inspection: w.addInspector(), Bulk: w.bulkConfig(),

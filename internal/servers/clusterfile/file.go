@@ -49,8 +49,9 @@ type File struct {
 	Operator                  *Role // the last of Clients, or nil
 	Certifies                 bool  // the file has placeholders for certificates, so clients with requests get one, too
 
-	faults   Faults
-	captures map[Capture]string // samples, for TrialPlace
+	variables []usedVariable
+	faults    Faults
+	captures  map[Capture]string // samples, for TrialPlace
 }
 
 // Name returns the name of the file without its folder, so that the texts of a run do not depend on that.
@@ -143,7 +144,7 @@ func readFile(name string, t table, faults Faults) (*File, error) {
 	if !keyFormat.in(t) {
 		t.failAt(1, "the file must begin with version = %d", fileVersion)
 	}
-	f := &File{Path: name, Date: readDate(t), faults: faults}
+	f := &File{Path: name, Date: readDate(t), faults: faults, variables: variablesOf(t)}
 	f.readSettings(keySettings.read(t))
 	f.noteCaptures(keySteps.read(t))
 	f.Certifies = slices.ContainsFunc(t.lines, usesCertificates.MatchString)

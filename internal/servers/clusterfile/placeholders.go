@@ -22,6 +22,7 @@ type Place struct {
 	Proc     sim.ProcID
 	Servers  []*Role // of n1, n2, ...
 	AnyKind  bool    // not all kinds of servers are known yet
+	IsTrial  bool    // a sample stands for each variable
 	Settings []Setting
 	Values   []string           // of the settings
 	Release  build.Release      // of the build that starts
@@ -30,7 +31,7 @@ type Place struct {
 }
 
 const placeholders = "${name}, ${number}, ${index}, ${address}, ${count}, ${setting NAME}, ${servers PATTERN}, ${others PATTERN}, ${servers:KIND PATTERN}, " +
-	"${captured NAME}, ${ca}, ${certificate}, ${private_key}, ${first TEXT}, ${later TEXT}, ${on n1 TEXT}, ${except n1 TEXT}, ${since VERSION TEXT} and ${before VERSION TEXT}; write $${ for a plain ${"
+	"${captured NAME}, ${env:NAME}, ${ca}, ${certificate}, ${private_key}, ${first TEXT}, ${later TEXT}, ${on n1 TEXT}, ${except n1 TEXT}, ${since VERSION TEXT} and ${before VERSION TEXT}; write $${ for a plain ${"
 
 // Expand replaces the placeholders in a text.
 func (p Place) Expand(text string) (string, error) {
@@ -44,7 +45,9 @@ func (p Place) Expand(text string) (string, error) {
 func (p Place) lookUp(word, rest string) (string, error) {
 	switch list, kind, _ := strings.Cut(word, ":"); {
 	case list == "servers", list == "others":
-		return p.each(rest, kind, list == "servers")
+		return p.each(rest, strings.ToLower(kind), list == "servers")
+	case list == wordEnv:
+		return p.variable(kind, rest)
 	case word == "since", word == "before":
 		return p.byVersion(word, rest)
 	case word == "first" && rest != "", word == "later" && rest != "":
@@ -57,12 +60,14 @@ func (p Place) lookUp(word, rest string) (string, error) {
 		return p.only((name == stage.NameOf(p.Proc)) == (word == "on"), strings.TrimSpace(text))
 	case word == "setting":
 		if at := slices.IndexFunc(p.Settings, func(s Setting) bool { return strings.EqualFold(s.Name, rest) }); at >= 0 {
-			return p.Values[at], nil
+			return p.withVariables(p.Values[at]), nil
 		}
 		return "", fmt.Errorf("${setting %s}: the table [settings] must have the key %[1]s", rest)
 	case word == wordCaptured:
 		return p.captured(strings.ToLower(rest))
 	case rest != "":
+	case word == "$":
+		return "$", nil
 	case word == "ca":
 		return authority().pem, nil
 	case word == "certificate":
@@ -180,7 +185,7 @@ func (f *File) TrialPlace() Place {
 	for _, s := range f.Settings {
 		values = append(values, s.Value(0))
 	}
-	return Place{Proc: 1, Servers: []*Role{{}}, Settings: f.Settings, Values: values, AnyKind: true, Captured: f.captures}
+	return Place{Proc: 1, Servers: []*Role{{}}, Settings: f.Settings, Values: values, AnyKind: true, IsTrial: true, Captured: f.captures}
 }
 
 // checkKinds refuses placeholders with an unknown kind of server. A table may name a later one, so checkTexts cannot do that.

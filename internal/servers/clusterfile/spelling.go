@@ -12,7 +12,7 @@ import (
 // placeFields say where something is, and not what it is. The hashes of the programs stand for builds, and the other fields
 // have the effects of choices.
 var placeFields = []string{
-	"File.captures", "File.Operator", "RequestClient.file", "RequestClient.ofServer", "RequestClient.Types", "Step.Line",
+	"File.captures", "File.variables", "File.Operator", "RequestClient.file", "RequestClient.ofServer", "RequestClient.Types", "Step.Line",
 	"File.Path", "File.Choices", "File.faults", "Role.Line", "Role.Builds", "Step.Binary",
 	"RequestClient.optional", "RequestClient.unjudged", // the plan has them
 	"Request.Enums",       // only the spelling of some of Request.Rules

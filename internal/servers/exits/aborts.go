@@ -107,7 +107,7 @@ func (w *Watch) recoversAtError(p logs.Panic) (checker.Exemption, bool) {
 	if ts == nil || p.OfRuntime() {
 		return 0, false
 	}
-	told, unclear := logs.Recovered(string(ts.logged))
+	told, unclear := logs.Recovered(ts.watch.output.Masked(ts.logged))
 	isReaction := slices.ContainsFunc(append(told, unclear...), func(own logs.Panic) bool { return own.Text == p.Text })
 	return exemption, isReaction && t.awake < ts.errorUntil || t.isNamedBy(&p)
 }

@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/engine/linux/system"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/exits"
 	"raftsim/sim"
@@ -32,6 +33,7 @@ type Command struct {
 
 	Given []system.File // by the key files
 	Made  []system.File // by the earlier commands
+	Mask  *variables.Mask
 	// Advice says what the user can do if the program has failed, or returns "".
 	Advice func() string
 }
@@ -51,7 +53,7 @@ func (c Command) run(disk *Disk) error {
 	if c.Step.Accepts(exit, disk.Printed.String()) {
 		return unkept
 	}
-	failure := strconv.Quote(exits.FailureOfCommand(exit, disk.Printed.String()))
+	failure := strconv.Quote(exits.FailureOfCommand(exit, c.Mask.Text(disk.Printed.String())))
 	if advice := c.Advice(); advice != "" {
 		failure += ". " + advice
 	}

@@ -71,8 +71,9 @@ func (k *Kept) Run(c Command) (disk Disk, err error) {
 		return last, nil
 	}
 	// The output can show a secret variable, so it stays out of the cache. A step that captures a value needs it.
+	// The files can have the value of a placeholder in any form, so with one they stay out too.
 	var entry cache.Entry[[]system.File]
-	if len(c.Step.Capture) == 0 && k.mayCache(place, disk.inputs) {
+	if len(c.Step.Capture) == 0 && c.Mask == nil && k.mayCache(place, disk.inputs) {
 		entry = cache.EntryOf[[]system.File]("disk", disk.inputs)
 	}
 	if made := entry.Load(); made != nil {

@@ -18,7 +18,7 @@ func (s *Stream) Fresh(isOver, keeps bool, read func(file string, text []byte)) 
 	}
 	read("", ofOutput(s))
 	for i := range s.textFiles {
-		read(s.textFiles[i].name, ofFile(&s.textFiles[i], isOver))
+		read(s.textFiles[i].name, s.config.Mask.Bytes(ofFile(&s.textFiles[i], isOver)))
 	}
 	s.textFiles.dropRead()
 }
@@ -51,5 +51,5 @@ func (s *Stream) Recovered(crashed bool) (panics, unclear []logs.Panic) {
 
 // RecoveredInFiles is Recovered for the text files. isOver says that the process writes no more.
 func (s *Stream) RecoveredInFiles(isOver bool) (panics, unclear []logs.Panic) {
-	return s.textFiles.recovered(isOver)
+	return s.textFiles.recovered(isOver, s.config.Mask)
 }

@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/journal"
 	"raftsim/sim"
 )
@@ -29,6 +30,7 @@ type Config struct {
 	Timeout time.Duration
 	GivesUp []string // the key gives_up
 	Owner   Owner
+	Mask    *variables.Mask // for all text but that of a Line
 }
 
 // Owner is the machine that runs the process.
@@ -108,7 +110,7 @@ func (s *Stream) Written(b []byte) {
 // FileWritten is a native.Config.FileWritten.
 func (s *Stream) FileWritten(name string, b []byte) {
 	s.textFiles.written(name, b)
-	s.logFiles.written(name, b, func(line []byte) { s.show(name, line) })
+	s.logFiles.written(name, b, func(line []byte) { s.show(name, s.config.Mask.Bytes(line)) })
 }
 
 // EndLine takes the last line of a process, if it has no line end.
@@ -124,25 +126,29 @@ func (s *Stream) noteLine() {
 	line, raw := s.takeLine()
 	s.times[s.lines%len(s.times)] = s.config.Owner.Awake()
 	s.lines++
-	s.show("", line)
+	masked := s.config.Mask.Bytes(line)
+	s.show("", masked)
 	has := func(part string) bool { return bytes.Contains(line, []byte(part)) || bytes.Contains(raw, []byte(part)) }
 	if s.gaveUp == "" && slices.ContainsFunc(s.config.GivesUp, has) {
-		s.gaveUp = string(line)
+		s.gaveUp = string(masked)
 	}
 	s.config.Owner.Writes(Line{Text: line, Raw: raw, IsWhole: bytes.HasSuffix(s.tail, []byte("\n")) && !s.interrupted})
 }
 
-// takeLine ends the open line, and takes the codes of a terminal out of it, so that no later reader meets them.
+// takeLine ends the open line, and takes the codes of a terminal and the values of variables out of the tail, so that no later
+// reader meets them.
 func (s *Stream) takeLine() (line, raw []byte) {
 	start := len(s.tail) - s.open
 	raw = s.tail[start:]
-	if bytes.IndexByte(raw, '\x1b') >= 0 {
+	line = raw
+	if bytes.IndexByte(raw, '\x1b') >= 0 || s.config.Mask != nil {
 		raw = bytes.Clone(raw)
-		s.tail = append(s.tail[:start], logs.WithoutColours(string(raw))...)
+		line = []byte(logs.WithoutColours(string(raw)))
+		s.tail = append(s.tail[:start], s.config.Mask.Bytes(line)...)
 		s.unjudged -= len(raw) - len(s.tail[start:])
 	}
 	s.open = 0
-	return bytes.TrimRight(s.tail[start:], "\r\n"), bytes.TrimRight(raw, "\r\n")
+	return bytes.TrimRight(line, "\r\n"), bytes.TrimRight(raw, "\r\n")
 }
 
 // Age returns how long the process has run since it wrote the line that so many lines follow.
@@ -151,8 +157,11 @@ func (s *Stream) Age(later int) time.Duration {
 	return time.Duration(s.config.Owner.Awake() - s.times[number%len(s.times)])
 }
 
+// Masked returns some text of the process without the values of the user's variables.
+func (s *Stream) Masked(text []byte) string { return s.config.Mask.Text(string(text)) }
+
 // Tail returns the last bytes of the output.
-func (s *Stream) Tail() string { return string(s.tail) }
+func (s *Stream) Tail() string { return s.Masked(s.tail) }
 
 // OpenLine returns the bytes after the last line end.
 func (s *Stream) OpenLine() string { return string(s.tail[len(s.tail)-s.open:]) }
@@ -169,12 +178,12 @@ func (s *Stream) BeforeAbort() *logs.Panic { return s.beforeAbort }
 // Of returns the last output of a child, or for the first process that of all.
 func (s *Stream) Of(p *native.Process) string {
 	if p.IsChild() {
-		return logs.WithoutColours(string(s.ofChildren[p]))
+		return s.config.Mask.Text(logs.WithoutColours(string(s.ofChildren[p])))
 	}
 	return s.last()
 }
 
-func (s *Stream) last() string { return s.lost + string(s.tail) }
+func (s *Stream) last() string { return s.lost + s.Tail() }
 
 // child returns the child that has the turn, or nil.
 func (s *Stream) child() *native.Process {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"raftsim/internal/crash/logs"
+	"raftsim/internal/run/variables"
 )
 
 // textFile is a file of the disk to which a server has written text. It may be its log.
@@ -40,10 +41,10 @@ var (
 )
 
 // recovered returns the panics in the new lines of the files.
-func (all *textFiles) recovered(isOver bool) (panics, unclear []logs.Panic) {
+func (all *textFiles) recovered(isOver bool, mask *variables.Mask) (panics, unclear []logs.Panic) {
 	for i := range *all {
 		f := &(*all)[i]
-		text := f.takeFresh(isOver)
+		text := mask.Bytes(f.takeFresh(isOver))
 		if !logs.MayHavePanic(text) {
 			continue
 		}

@@ -13,9 +13,13 @@ import (
 	"raftsim/internal/servers/clusterfile"
 )
 
-// Configuration returns a hash of the parsed file with its flags. It has every field of File.
+// Configuration returns a hash of the parsed file with its flags. It has every field of File, and the values of the variables.
 func (s *Set) Configuration() string {
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %s", s.ServerArgs, clusterfile.Spell(reflect.ValueOf(s.File)))))
+	text := fmt.Appendf(nil, "%q %s", s.ServerArgs, clusterfile.Spell(reflect.ValueOf(s.File)))
+	for _, name := range s.Variables() {
+		text = fmt.Appendf(text, " %q", os.Getenv(name))
+	}
+	return fmt.Sprintf("%x", sha256.Sum256(text))
 }
 
 // EntryOf returns where the cache keeps the result of a check of these programs with this configuration.

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 )
@@ -48,6 +49,11 @@ func (s *Set) Flags() []string {
 		flags = append(flags, FlagLine(FlagServerArg, argument))
 	}
 	return flags
+}
+
+// Variables returns the variables of the user that the file and its flags give to the programs.
+func (s *Set) Variables() []string {
+	return append(s.File.Variables(), variables.Names(s.ServerArgs...)...)
 }
 
 // Remembered returns all flags that a seed file has.

@@ -12,7 +12,7 @@ import (
 // ErrUnclosed is an error of Expand.
 var ErrUnclosed = errors.New("a ${ has no }")
 
-// Expand replaces each ${WORD REST} in a text by what lookUp returns. It gets the word in lower case. $${ is a plain ${.
+// Expand replaces each ${WORD REST} in a text by what lookUp returns. It gets the word in lower case, up to a colon. $${ is a plain ${.
 func Expand(text string, lookUp func(word, rest string) (string, error)) (string, error) {
 	var out strings.Builder
 	for {
@@ -31,7 +31,8 @@ func Expand(text string, lookUp func(word, rest string) (string, error)) (string
 			return "", ErrUnclosed
 		}
 		word, rest, _ := strings.Cut(strings.TrimSpace(after[:end]), " ")
-		value, err := lookUp(strings.ToLower(word), strings.TrimSpace(rest))
+		lower, _, _ := strings.Cut(word, ":")
+		value, err := lookUp(strings.ToLower(lower)+word[len(lower):], strings.TrimSpace(rest))
 		if err != nil {
 			return "", err
 		}
@@ -90,7 +91,7 @@ type operation struct {
 
 func (op operation) isRead() bool { return op.Name == "get" || op.Name == "read" }
 
-const placeholders = "${key}, ${value}, ${old}, ${version}, ${client}, ${sequence}, ${setting NAME}, ${captured NAME} and ${base64 TEXT}"
+const placeholders = "${key}, ${value}, ${old}, ${version}, ${client}, ${sequence}, ${setting NAME}, ${captured NAME}, ${env:NAME} and ${base64 TEXT}"
 
 // fill replaces the placeholders of a request. escape makes their values plain text at that place.
 func (op operation) fill(text string, escape func(string) string) (string, error) {

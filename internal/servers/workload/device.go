@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/bulk"
 	"raftsim/internal/servers/history"
 	"raftsim/internal/servers/judge"
@@ -116,6 +117,9 @@ func (d *device) answer(line []byte) {
 // replyTo returns an error if the line is not a right message.
 func (d *device) replyTo(line []byte) (messages.Reply, error) {
 	m, err := messages.Parse(line)
+	if mask := d.workload.config.Mask; mask != nil {
+		m = masked(m, mask)
+	}
 	d.pause.take(&m)
 	switch {
 	case d.workload.mistake != nil:
@@ -142,6 +146,13 @@ func (d *device) replyTo(line []byte) (messages.Reply, error) {
 		d.owesOutcome = false
 	}
 	return r, nil
+}
+
+// masked returns a message whose texts lack the values of the user's variables. Its answer stays, because checks compare that.
+func masked(m messages.Message, mask *variables.Mask) messages.Message {
+	m.Text, m.Response = mask.Text(m.Text), mask.Text(m.Response)
+	mask.Fields(&m)
+	return m
 }
 
 func (d *device) handle(m *messages.Message) messages.Reply {
