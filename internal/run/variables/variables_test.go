@@ -16,6 +16,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/machinecopy"
 	"raftsim/scenarios/record"
 )
 
@@ -115,5 +116,23 @@ func TestMaskCoversARunButRenamesNoRule(t *testing.T) {
 	all := fmt.Sprintf("%#v %v %v", o.Violations, err, events.Finish(record.Summary{}).Events)
 	if strings.Contains(all, "made-up") || !strings.Contains(all, "${env:MODE}") || o.Violations[0].Rule != "not-linearizable" || !errors.Is(err, io.EOF) {
 		t.Error(all)
+	}
+}
+
+func TestCopyOfADiskLacksAValueInTwoBlocks(t *testing.T) {
+	t.Setenv("KEY", "made-up-key")
+	file := machinecopy.File{Path: "/data/made-up-key", Size: 16}
+	file.SetBlock([]byte("abcmade-"), 0)
+	file.SetBlock([]byte("up-keyde"), 8)
+	end, _ := machinecopy.ParseMoment("end")
+	c, dir := machinecopy.NewCollector(end), t.TempDir()
+	c.Mask = NewMask([]string{"KEY"})
+	c.Watch(func() []machinecopy.Machine {
+		return []machinecopy.Machine{{Name: "n1", Files: []machinecopy.File{file}}}
+	})
+	c.Observe()
+	_, err := c.Write(dir, new(record.Record))
+	if got, _ := os.ReadFile(dir + "/end/n1/files/data/${env:KEY}"); string(got) != "abc***********de" {
+		t.Errorf("%q, %v", got, err)
 	}
 }

@@ -25,7 +25,7 @@ func TestPanicsInFiles(t *testing.T) {
 		var marks []string
 		for turn := range strings.SplitSeq(c.turns+"|", "|") {
 			files.written(c.name, []byte(turn))
-			panics, _ := files.recovered(turn == "")
+			panics, _ := files.recovered(turn == "", nil)
 			for _, p := range panics {
 				marks = append(marks, p.Mark)
 			}
