@@ -117,11 +117,17 @@ func (env environment) hideInFlag(text string, kind carrier) string {
 	case kind == variable && value != "" && value == os.Getenv(name):
 		return name
 	}
-	return name + "=" + env.hide(value, name, kind)
+	var ofPairs environment // as in --env "$PAIR"
+	for _, v := range env {
+		if rest, isPair := strings.CutPrefix(v.value, name+"="); isPair && len(rest) >= shortest && strings.HasPrefix(value, rest) {
+			ofPairs = append(ofPairs, pair{name: v.name + afterName, value: rest})
+		}
+	}
+	return name + "=" + slices.Concat(ofPairs, env).hide(value, name, kind)
 }
 
 // namedPlaceholder matches the placeholders of cluster.toml that have only a name.
-var namedPlaceholder = regexp.MustCompile(`\$\{(env:|setting |captured )?\w+\}`)
+var namedPlaceholder = regexp.MustCompile(`\$\{(env:|setting |captured )?\w+(#\*=)?\}`)
 
 // hide replaces the values in a text. label is the word before that text, which may say what it is.
 func (env environment) hide(text, label string, kind carrier) string {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 )
@@ -22,7 +21,7 @@ type Mask struct {
 func NewMask(names []string) *Mask {
 	m := maskOf(names)
 	if m != nil {
-		m.ofOwnTexts = maskOf(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return plainWord.MatchString(os.Getenv(name)) }))
+		m.ofOwnTexts = maskOf(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return plainWord.MatchString(Value(name)) }))
 	}
 	return m
 }
@@ -32,7 +31,7 @@ func maskOf(names []string) *Mask {
 	var pairs []string
 	for _, name := range slices.Sorted(slices.Values(names)) {
 		pairs = append(pairs, Placeholder(name), Placeholder(name)) // a second pass must change nothing
-		for _, spelling := range spellingsOf(os.Getenv(name)) {
+		for _, spelling := range spellingsOf(Value(name)) {
 			placeholders[spelling] = cmp.Or(placeholders[spelling], Placeholder(name))
 		}
 	}

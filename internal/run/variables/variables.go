@@ -19,7 +19,25 @@ import (
 )
 
 // placeholder also matches ${$}, which is a dollar sign, and either of them after a further $, which makes it plain text.
-var placeholder = regexp.MustCompile(`(\$?)\$\{\s*(?:(?i:env):(\w+)|\$)\s*\}`)
+var placeholder = regexp.MustCompile(`(\$?)\$\{\s*(?:(?i:env):(\w+(?:#\*=)?)|\$)\s*\}`)
+
+// afterName follows the name of a variable that holds NAME=VALUE, and selects that VALUE. A shell has the same spelling.
+const afterName = "#*="
+
+func lookUp(name string) (value string, isSet bool) {
+	name, isPair := strings.CutSuffix(name, afterName)
+	value, isSet = os.LookupEnv(name)
+	if isPair {
+		_, value, _ = strings.Cut(value, "=")
+	}
+	return value, isSet
+}
+
+// Value returns that of a result of [Names].
+func Value(name string) string {
+	value, _ := lookUp(name)
+	return value
+}
 
 // Placeholder returns that of a variable.
 func Placeholder(name string) string { return "${env:" + name + "}" }
@@ -43,7 +61,7 @@ func Names(texts ...string) (names []string) {
 }
 
 // Expand replaces each placeholder by its value.
-func Expand(text string) string { return replace(text, os.Getenv) }
+func Expand(text string) string { return replace(text, Value) }
 
 func replace(text string, valueOf func(name string) string) string {
 	return placeholder.ReplaceAllStringFunc(text, func(found string) string {
@@ -91,8 +109,8 @@ func ForShell(command string) string {
 // Check refuses the first variable that is not set. Only a command that makes runs needs them.
 func Check(names ...string) error {
 	for _, name := range names {
-		if _, isSet := os.LookupEnv(name); !isSet {
-			return fmt.Errorf("the runs need the variable %q, which is not set: set it in your shell", name)
+		if _, isSet := lookUp(name); !isSet {
+			return fmt.Errorf("the runs need the variable %q, which is not set: set it in your shell", strings.TrimSuffix(name, afterName))
 		}
 	}
 	return nil

@@ -25,7 +25,7 @@ func TestFlagsCarryValuesButNoAccidents(t *testing.T) {
 	t.Chdir(here)
 	for name, value := range map[string]string{
 		"A": "made-up-1", "B": "made-up-1", "LONGER": "made-up-12", "SHORT": "made-up", "SLASH": "/made/up/key", "BRACES": "made${up}2",
-		"A_COPY": "made-up-3", "Z_TOKEN": "made-up-3", "POINTER": "LICENCE_KEY", "WORD": "linearizable", "PASSWORD": "madeupword",
+		"PAIR": "K=made-up-4", "A_COPY": "made-up-3", "Z_TOKEN": "made-up-3", "POINTER": "LICENCE_KEY", "WORD": "linearizable", "PASSWORD": "madeupword",
 		"USER": "made-up-user", "OWNER": "made-up-user", "WORKSPACE": here, "CI_JOB_NAME": "made-up-job", "ONLY": "TestMadeUp", "PART": "MadeUpName",
 	} {
 		t.Setenv(name, value)
@@ -35,6 +35,7 @@ func TestFlagsCarryValuesButNoAccidents(t *testing.T) {
 		"--server-arg xmade-up-12y":               "--server-arg x${env:LONGER}y",
 		"--server-arg=made-up-3":                  "--server-arg=${env:Z_TOKEN}",
 		"--server-arg=$made-up-1,made${up}2":      "--server-arg=${$}${env:A},${env:BRACES}",
+		"--env K=made-up-4":                       "--env K=${env:PAIR#*=}",
 		"--setting zone=/made/up/key":             "--setting zone=${env:SLASH}",
 		"-env K=/made/up/key --env=SHORT=made-up": "-env K=${env:SLASH} --env=SHORT",
 		"test -test.skip=made-up-1 -tags made-up-1 -args made-up-1 --out made-up-1": "test -test.skip=${env:A} -tags ${env:A} -args ${env:A} --out ${env:A}",
@@ -58,7 +59,7 @@ func TestFlagsCarryValuesButNoAccidents(t *testing.T) {
 			t.Errorf("the printed command %s becomes %s", got, again)
 		}
 	}
-	if got := Expand("${$}${env:A} ${env:BRACES} $${env:A}"); got != "$made-up-1 made${up}2 ${env:A}" {
+	if got := Expand("${$}${env:A} ${env:BRACES} $${env:A} ${env:PAIR#*=}"); got != "$made-up-1 made${up}2 ${env:A} made-up-4" {
 		t.Error(got)
 	}
 }

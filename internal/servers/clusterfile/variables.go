@@ -74,7 +74,7 @@ func (p Place) variable(name, rest string) (string, error) {
 	case p.IsTrial:
 		return sampleValue, nil
 	}
-	return variables.Expand(variables.Placeholder(name)), nil
+	return variables.Value(name), nil
 }
 
 // withVariables returns the value of a setting for a program.

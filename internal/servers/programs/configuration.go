@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/engine/cache"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/clusterfile"
 )
 
@@ -17,7 +18,7 @@ import (
 func (s *Set) Configuration() string {
 	text := fmt.Appendf(nil, "%q %s", s.ServerArgs, clusterfile.Spell(reflect.ValueOf(s.File)))
 	for _, name := range s.Variables() {
-		text = fmt.Appendf(text, " %q", os.Getenv(name))
+		text = fmt.Appendf(text, " %q", variables.Value(name))
 	}
 	return fmt.Sprintf("%x", sha256.Sum256(text))
 }
