@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/variables"
 )
 
 // Tested implements evidence.System. A case brings its own flags, so they only limit the search. Tests can disturb each other, so each
@@ -54,6 +55,11 @@ func (s *System) Tested(string) *evidence.Tested {
 	if f.Short {
 		t.AddSearch("-short", -1)
 	}
-	t.AddSearch(fmt.Sprintf("tags, variables and arguments (%08x)", hashOf(slices.Concat(f.BuildTags(), f.withValues().Env, f.Args))), 1)
+	values := f.withValues()
+	inputs := slices.Concat(f.BuildTags(), values.Env, values.Args)
+	for _, name := range variables.Names(f.Run, f.Skip) { // the demands above have only their placeholders
+		inputs = append(inputs, variables.Value(name))
+	}
+	t.AddSearch(fmt.Sprintf("tags, variables and arguments (%08x)", hashOf(inputs)), 1)
 	return t
 }
