@@ -97,7 +97,7 @@ func valuesStayOutOfTheFilesOfTests(t *testing.T) {
 	t.Setenv("LICENSE", secret)
 	var printed string
 	for _, flags := range []string{"LICENSE --store store", "LICENSE -json", "LICENSE --format junit", "LICENSE=" + secret + " --format json"} {
-		printed += simrun(t, cli.ExitViolation, "test -count 2 -v --skip=x"+secret+" --env MODE=typed --env "+flags+" -args -token=linearizable:"+awkwardSecret)
+		printed += simrun(t, cli.ExitViolation, "test -count 2 -v --skip=x"+secret+" --env MODE=typed --env "+flags+" --env READS=linearizable -args -token="+awkwardSecret)
 	}
 	file := must(filepath.Glob("simrun-out/*.seed"))[0]
 	if text := textOf(file); !strings.Contains(text, "it has ${env:LICENSE} and") || strings.Contains(text, "CONSISTENCY") {

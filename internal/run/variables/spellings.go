@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
+	"encoding/xml"
 	"fmt"
 	"html"
 	"net/url"
@@ -35,10 +36,12 @@ func escaped(texts []string) (all []string) {
 		inJSON := inner(string(marshalled))
 		plainJSON := withoutHTMLEscapes.Replace(inJSON)
 		inHTML := html.EscapeString(text)
+		var inXML strings.Builder
+		_ = xml.EscapeText(&inXML, []byte(text)) // a builder gives no error
 		all = append(all,
 			text, inner(strconv.Quote(text)), inner(strconv.QuoteToASCII(text)),
 			inJSON, plainJSON, inASCII(plainJSON), strings.ReplaceAll(plainJSON, "/", `\/`),
-			inHTML, withNamedEntities.Replace(inHTML), strings.ReplaceAll(inHTML, "+", "&#43;"),
+			inXML.String(), inHTML, withNamedEntities.Replace(inHTML), strings.ReplaceAll(inHTML, "+", "&#43;"),
 			url.QueryEscape(text), url.PathEscape(text), strings.ReplaceAll(url.QueryEscape(text), "+", "%20"),
 			url.User(text).String(), (&url.URL{Path: text}).EscapedPath(),
 			strings.ReplaceAll(text, "'", `'\''`), strings.ReplaceAll(text, "'", `'"'"'`))
