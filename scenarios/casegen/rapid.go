@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"raftsim/internal/run/testcache"
 	"raftsim/scenarios"
 )
 
@@ -18,9 +19,12 @@ const (
 )
 
 // Rapid draws a case from a property. All seeds below 2^32 are equally likely, and about 19 of 20
-// cases are the whole run of their seed.
+// cases are the whole run of their seed. If rapid's own seed is random, as it is by default, go test does not cache the result.
 func Rapid(t *rapid.T, cat *scenarios.Catalogue, scenario string) *scenarios.Case {
 	t.Helper()
+	if err := testcache.FollowRapid(); err != nil {
+		t.Fatal(err)
+	}
 	seed := rapid.Custom(func(t *rapid.T) int64 { return drawBits(t, seedBits) }).Draw(t, "seed")
 	whole, err := recorded(cat, scenario, uint64(seed))
 	if err != nil {

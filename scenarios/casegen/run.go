@@ -12,6 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"raftsim/internal/run/testcache"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -30,7 +31,7 @@ type logger interface {
 	Skipf(format string, args ...any)
 }
 
-// Run makes the run of a case, and fails the test if it breaks a rule or is inconclusive. The seed
+// Run makes the run of a case, and fails the test if it breaks a rule or is inconclusive, or if the model accepts false responses. The seed
 // file of the run is then in the folder SIM_OUT, or in raftsim-failures in the temporary folder of the
 // system. A whole run that passed when Rapid or Bytes drew its case is not made again.
 //
@@ -44,6 +45,9 @@ func Run(t TB, cat *scenarios.Catalogue, c *scenarios.Case) {
 			t.Fatalf("%s", newFailure(cat, c, res).text)
 		}
 		return
+	}
+	if err := testcache.FollowRapid(); err != nil {
+		t.Fatalf("%v", err)
 	}
 	s, _ := searches.LoadOrStore(test{property.Name(), cat}, new(search))
 	// rapid tells failures apart by the line that reports them. So it does not shrink one finding into another.
@@ -117,14 +121,27 @@ func (s *search) fails(t logger, c *scenarios.Case, res *scenarios.Result) bool 
 
 func record(t TB, cat *scenarios.Catalogue, c *scenarios.Case) *scenarios.Result {
 	t.Helper()
-	if res := takePass(cat, c); res != nil {
-		return res
+	res := takePass(cat, c)
+	if res == nil {
+		var err error
+		if res, err = campaign.Record(cat, c, 0); err != nil {
+			t.Fatalf("%v", err)
+		}
 	}
-	res, err := campaign.Record(cat, c, 0)
-	if err != nil {
-		t.Fatalf("%v", err)
+	if res.Verdict == scenarios.Pass {
+		if problem := tryModel(cat, c.Scenario); problem != "" {
+			t.Fatalf("%s: inconclusive: %s", c.Scenario, problem)
+		}
 	}
 	return res
+}
+
+// trials has the function that returns the result of campaign.TryModel, for each scenario of a catalogue.
+var trials sync.Map
+
+func tryModel(cat *scenarios.Catalogue, scenario string) string {
+	try, _ := trials.LoadOrStore(test{scenario, cat}, sync.OnceValue(func() string { return campaign.TryModel(cat, scenario, 0) }))
+	return try.(func() string)()
 }
 
 func inconclusive(c *scenarios.Case, res *scenarios.Result) string {

@@ -9,7 +9,8 @@
 // Then these flags work:
 //
 //	go test -run Seeds -sim.seed=0x2a          begins with this seed
-//	go test -run Seeds -sim.seed=random        begins with a random seed, which a failure names
+//	go test -run Seeds -sim.seed=random        begins with a random seed, which a failure names; go test
+//	                                           does not cache the result
 //	go test -run Seeds -sim.runs=1000          runs this many seeds of each scenario
 //	go test -run Seeds -sim.replay=FILE        runs the case of a seed file instead
 //	go test -sim.known=FILE                    does not count the violations that the file lists
@@ -80,13 +81,15 @@ type settings struct {
 	share  sim.Ratio // highest fraction of inconclusive runs
 	hang   time.Duration
 	shrink time.Duration
+
+	isRandom bool // the seed was drawn
 }
 
 func (f *Flags) settings() (settings, error) {
 	s := settings{seed: 1, runs: defaultRuns, replay: given(f.replay, "SIM_REPLAY"), known: given(f.known, "SIM_KNOWN"), hang: campaign.DefaultHang, shrink: 10 * time.Second}
 	var err error
 	if text := given(f.seed, "SIM_SEED"); strings.EqualFold(text, campaign.RandomSeed) {
-		s.seed = campaign.DrawSeed()
+		s.seed, s.isRandom = campaign.DrawSeed(), true
 	} else if text != "" {
 		if s.seed, err = scenarios.ParseSeed(text); err != nil {
 			return s, fmt.Errorf("-sim.seed or SIM_SEED: %w", err)

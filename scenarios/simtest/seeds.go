@@ -14,8 +14,11 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/names"
+	"raftsim/internal/run/testcache"
+	"raftsim/internal/tools/application"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
@@ -27,6 +30,10 @@ import (
 // a scenario of the catalogue, as in -run Seeds/canary, Seeds runs this scenario, even if it is not
 // among names.
 //
+// For a workload.Custom, Seeds also checks that the state machine keeps the contract of statemachine.StateMachine, with
+// the scenario's own commands, and that the model refuses false responses. To let time pass for the state machine, it runs the test once
+// more in a second process, up to this call.
+//
 // A violation fails the test. The message says how many seeds have it, and has the notes of a campaign
 // and the commands to investigate it. Seeds logs
 // what the judges have left out (go test -v shows that). It logs inconclusive runs, and fails
@@ -37,6 +44,11 @@ func (f *Flags) Seeds(t *testing.T, cat *scenarios.Catalogue, names ...string) {
 	s, err := f.settings()
 	if err != nil {
 		t.Fatal(err)
+	}
+	if s.isRandom {
+		if err := testcache.Disable(); err != nil {
+			t.Fatal(err)
+		}
 	}
 	if s.replay != "" {
 		file := locate(s.replay)
@@ -131,6 +143,11 @@ const hangsMost = 2
 // seeds runs seeds of one scenario. It returns a report on the first violation of each kind,
 // without those in known.
 func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, known *campaign.Known) (problems []string) {
+	app := application.Of(cat, name)
+	if serveClock(t, app, name) {
+		return nil
+	}
+	hasKnownBreach := false // a known violation shows that the state machine breaks its contract
 	seen := make(map[string]bool)
 	ofRule := make(map[string]int)   // findings that were reported
 	failing := make(map[string]int)  // seeds, by finding
@@ -189,6 +206,7 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 		known.Accept(name, res, now)
 		made.Add(res)
 		for _, v := range res.Known {
+			hasKnownBreach = hasKnownBreach || v.Property == checker.StateMachineSafety || v.Property == checker.Crash
 			logged := "known " + v.Identity()
 			if seen[logged] {
 				continue
@@ -221,6 +239,13 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 	if campaign.Exceeds(undecided, s.runs, s.share) {
 		problems = append(problems, fmt.Sprintf("%s: %d of %d runs are inconclusive, more than %s: no checker could decide them (-sim.max-inconclusive); first %s",
 			name, undecided, s.runs, s.share, first))
+	}
+	if app != nil && hangs == 0 && !limit.over() {
+		if breach := checkContract(t, app, name, s.seed, limit); breach != "" && hasKnownBreach {
+			t.Logf("not counted, because a known violation may be its cause: %s", breach)
+		} else if breach != "" {
+			problems = append(problems, breach)
+		}
 	}
 	if len(problems) == 0 && !limit.over() {
 		made.Evidence.Add(new(campaign.TryJudge(context.Background(), cat, name, limit.next())))

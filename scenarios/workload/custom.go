@@ -42,7 +42,7 @@ type Choice struct {
 	// of a job. It also gets the outputs that this client has received, the newest last, and must not change them.
 	CommandAfter func(dst []byte, client, seq uint64, outputs []any) (command []byte, input any)
 	// Output converts a result into the model's output. It returns an error if the result is
-	// invalid.
+	// invalid. A nil output means that the client got no response, so the model cannot check it.
 	Output func(result []byte) (any, error)
 }
 

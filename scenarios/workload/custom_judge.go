@@ -35,6 +35,15 @@ func (s *customSession) Judge(order []checker.Execution, budget uint64) (j Judge
 		j.Broken = fmt.Sprintf("its model %s failed: %v", name, r.Err)
 		return j
 	}
+	isRefused := misfit != nil && misfit.Kind == checker.MisfitAnswer
+	if isRefused || fits && r.Verdict == checker.NotLinearizable {
+		if mistake, isCertain := s.mistakeOfModel(order, fits); isCertain {
+			j.Broken = fmt.Sprintf("its model %s %s", name, mistake)
+			return j
+		} else if mistake != "" {
+			why += "; the model may be wrong: it " + mistake
+		}
+	}
 	j.Stages.PorcupineSteps = r.Steps
 	if fits {
 		j.Stages.WitnessYes++
@@ -69,7 +78,7 @@ func (s *customSession) Judge(order []checker.Execution, budget uint64) (j Judge
 			j.Stages.PorcupineYes++
 		}
 		switch {
-		case misfit != nil && misfit.Kind == checker.MisfitAnswer && !misfit.Unknown:
+		case isRefused && !misfit.Unknown:
 			violates("not-linearizable", "the state machine does not answer like the model; "+why+"; "+unnoticed(r.Verdict))
 		case r.Verdict == checker.Inconclusive && !fits:
 			j.Inconclusive++

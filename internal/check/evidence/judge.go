@@ -49,7 +49,7 @@ const enoughRuns = 10
 // manyErrors is the fraction of operations without an answer, as one in so many, that a cluster without faults should stay below.
 const manyErrors = 10
 
-// Judge returns nil if the counts have no runs of real servers or of Go tests.
+// Judge returns nil if the counts have no runs of real servers or of Go tests, and no faulty model.
 func Judge(c *Counts) *Verdict {
 	v := &Verdict{Counts: *c}
 	switch {
@@ -70,6 +70,9 @@ func Judge(c *Counts) *Verdict {
 		v.Off = append(v.Off, checksThatAreOff(c)...)
 		v.judgeUnreached(c)
 		v.judgeRefusals(c)
+	case len(c.Needs) > 0:
+		v.Sentence = "the model was tried with false responses"
+		v.judgeNeeds(c)
 	default:
 		return nil
 	}

@@ -16,6 +16,14 @@ type Need struct {
 	Optional bool `json:"optional,omitempty"`
 }
 
+// OfFaultyModel returns the counts for the model of a state machine that has failed its trial.
+func OfFaultyModel(problem string) Counts {
+	return Counts{Needs: []Need{{Name: "faulty-model", Text: problem}}}
+}
+
+// HasRuns reports whether the verdict is about runs of real servers or Go tests, and not only about a model. v may be nil.
+func (v *Verdict) HasRuns() bool { return v != nil && (v.Counts.Runs > 0 || len(v.Counts.Tests) > 0) }
+
 // AddNeed adds to the count of a need.
 func (c *Counts) AddNeed(n Need) {
 	at, found := slices.BinarySearchFunc(c.Needs, n, func(a, b Need) int {

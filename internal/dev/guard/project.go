@@ -22,9 +22,10 @@ func Project() (patterns []string, rules Rules) {
 			"internal/run/savedtext":        {"golang.org/x/text/encoding/unicode", "golang.org/x/text/transform"},
 			"internal/run/tomlfile":         {"github.com/BurntSushi/toml"},
 			"scenarios/workload":            {porcupine},
-			"internal/crash/panicstack":     {"runtime/debug"}, // the stack of a caught panic, for people only
-			"internal/run/fieldtags":        {"reflect"},       // of types, whose fields have an order
-			"internal/check/wronganswer":    {"reflect"},       // of answers; it reads no map
+			"internal/crash/panicstack":     {"runtime/debug"},                 // the stack of a caught panic, for people only
+			"internal/run/fieldtags":        {"reflect"},                       // of types, whose fields have an order
+			"internal/check/modelfault":     {porcupine, "context", "reflect"}, // of a model's values; the order of a map does not count
+			"internal/check/wronganswer":    {"reflect"},                       // of answers; it reads no map
 			"internal/engine/linux/files":   {"path"},
 			"internal/engine/linux/sockets": {"net/netip"},
 			"internal/engine/linux/system":  {"net/netip", "path", "testing/fstest"},                                                      // it lists the names of its map in order
@@ -128,6 +129,7 @@ var table = []room{
 	{name: "internal/run/machinecopy", floor: 4, imports: []string{"sim", "scenarios/record", "internal/run/kind"}},
 	{name: "internal/run/variables", floor: 4, imports: []string{"scenarios/record", "internal/run/contract", "internal/run/kind", "internal/run/machinecopy"}},
 	{name: "internal/check/names", floor: 1, imports: []string{"sim", "checker", "internal/crash/panicstack"}},
+	{name: "internal/check/modelfault", floor: 1, deterministic: true, imports: []string{"checker"}},
 	{name: "internal/report/faultname", floor: 1, imports: []string{"sim"}},
 
 	{name: "raft/storage", floor: 2, deterministic: true, imports: []string{"raft", "raft/vfs"}},
@@ -187,6 +189,8 @@ var table = []room{
 	{name: "internal/store/plaindata", floor: 6},
 	{name: "internal/store/night", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/explain", "internal/tools/shrink", "internal/past/oldnames"}},
 	{name: "internal/tools/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/campaign"}},
+	{name: "internal/check/machinecheck internal/run/testcache", floor: 5, imports: []string{"raft/statemachine"}},
+	{name: "internal/tools/application", floor: 5, imports: []string{"sim", "checker", "scenarios", "scenarios/workload", "internal/check/machinecheck", "internal/check/modelfault"}},
 	{name: "internal/report/status", floor: 5, imports: []string{"sim"}},
 	{name: "internal/run/further", floor: 5, imports: []string{"sim"}},
 	{name: "internal/run/abandon internal/run/realfile internal/run/redact internal/run/tether", floor: 5},
@@ -285,7 +289,7 @@ var table = []room{
 	{name: "cmd/simrun/cli", floor: 12, below: 12},
 	{name: "cmd/simrun", floor: 12, below: 7, imports: []string{"cmd/simrun/cli", "internal/cli/enginecmd"}},
 	{name: "internal/cli/enginecmd internal/dev/knownbugs", floor: 12, below: 7, imports: []string{"cmd/simrun/cli"}},
-	{name: "scenarios/servers", floor: 12, imports: []string{"scenarios", "internal/run/variables", "internal/servers/cluster", "internal/servers/programs"}},
+	{name: "scenarios/servers", floor: 12, imports: []string{"scenarios", "internal/run/testcache", "internal/run/variables", "internal/servers/cluster", "internal/servers/programs"}},
 	// The example of docs/raft/your-own-raft.md is copied out of this module.
 	{name: "scenarios/naive", floor: 12, imports: []string{"raft", "raft/server", "scenarios", "cmd/simrun/cli"}},
 
@@ -299,5 +303,5 @@ var table = []room{
 	{name: "internal/dev/powerloss/logtest", floor: testTool, deterministic: true, imports: []string{"raft", "raft/vfs", "raft/storage"}},
 	{name: "internal/dev/storagetest internal/dev/powerloss", floor: testTool, imports: []string{"raft/vfs", "internal/dev/powerloss/logtest"}},
 	{name: "raft/server/servertest", floor: testTool, imports: []string{"raft", "raft/server"}},
-	{name: "raft/statemachine/statemachinetest", floor: testTool, imports: []string{"raft/statemachine"}},
+	{name: "raft/statemachine/statemachinetest", floor: testTool, imports: []string{"raft/statemachine", "internal/check/machinecheck", "internal/run/testcache"}},
 }

@@ -18,11 +18,6 @@ func TestListingsOfTheClient(t *testing.T) {
 	compareListings(t, "docs/servers/write-a-client.md", 2, "internal/cli/enginecmd/start/sim/client/main.go.txt", "scenarios/hosted/simclient/example_test.go")
 }
 
-// Only its first listing is a whole function.
-func TestListingOfTheContract(t *testing.T) {
-	compareListings(t, "docs/raft/your-own-state-machine.md", 2, "docs/counter/contract_test.go")
-}
-
 func TestListingsOfTheSeeds(t *testing.T) {
 	compareListings(t, "README.md", 2, "docs/counter/scenario.go", "docs/counter/seeds_test.go")
 	compareListings(t, "docs/raft/seeds.md", 2, "docs/counter/seeds_test.go", "testdata/library/seeds_test.go")

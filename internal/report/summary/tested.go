@@ -14,7 +14,7 @@ func (s *Summary) tested() (items []string) {
 	}
 	if v := s.Evidence; v != nil && v.Counts.Runs > 0 {
 		items = append(items, s.ofServers(&v.Counts)...)
-	} else if v != nil {
+	} else if v.HasRuns() {
 		items = append(items, evidence.Counted(v.Counts.Tests.Sum(), "completed test")+", over all seeds")
 	}
 	if s.Evidence != nil && s.Evidence.Counts.WithRace > 0 {

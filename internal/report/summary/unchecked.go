@@ -14,7 +14,7 @@ import (
 
 // unchecked returns what the runs say nothing about. Brackets have the flag or the key that changes that.
 func (s *Summary) unchecked() (items []string) {
-	if v := s.Evidence; v != nil {
+	if v := s.Evidence; v.HasRuns() {
 		thin := slices.Clone(v.Thin)
 		if at := slices.IndexFunc(thin, func(g evidence.Gap) bool { return g.Name == evidence.NoSnapshot }); at >= 0 {
 			items = append(items, thin[at].Brief())
@@ -116,10 +116,10 @@ func (s *Summary) exempt() (items []string) {
 	hasLiveness := false
 	for e := range s.Exemptions.All() {
 		switch {
-		case e == checker.ExemptOnlyAfterFaults && s.Evidence != nil:
+		case e == checker.ExemptOnlyAfterFaults && s.Evidence.HasRuns():
 		case excuses[e] != "":
 			byDesign = append(byDesign, excuses[e])
-		case s.Evidence != nil:
+		case s.Evidence.HasRuns():
 			items = append(items, "in some runs, "+e.Subject()+" ("+e.Reason()+")")
 		case slices.Contains(liveness, e):
 			hasLiveness = true

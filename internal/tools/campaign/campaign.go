@@ -259,8 +259,8 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 	if err := collector.resume(); err != nil {
 		return collector.summary, err
 	}
-	if first := &collector.summary.Totals[0].Evidence; total > 0 && collector.summary.Runs == 0 && len(first.Falsified) == 0 {
-		first.Add(new(TryJudge(ctx, t.config.catalogueFor(ForChecks), c.Scenarios[0], c.Hang)))
+	if total > 0 && collector.summary.Runs == 0 {
+		t.config.tryJudges(ctx, collector.summary.Totals)
 	}
 	collector.save()
 	t.awake = newAwake(t.begun, t.watchEvery())
