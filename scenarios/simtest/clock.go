@@ -116,7 +116,7 @@ func serveClock(tb testing.TB, app *application.Subject, scenario string) bool {
 	return true
 }
 
-// The pause comes before every fourth command. It begins with one second, and each second one is twice as long.
+// The pause comes before every fourth command. It begins with one second, and doubles after every two pauses.
 const (
 	clockCommands = 256
 	pauseEvery    = 4
@@ -157,24 +157,26 @@ func letTimePass(t *testing.T, app *application.Subject, seed uint64) clockRepor
 
 // progress is shared by the bubble and the goroutine that waits for it.
 type progress struct {
-	steps   atomic.Int64
-	longest atomic.Int64 // of the pauses that have ended
+	steps     atomic.Int64
+	longest   atomic.Int64 // of the pauses that have ended
+	isPausing atomic.Bool
 }
 
 func (p *progress) pause(step int) {
-	const doublings = 26 // more would exceed longestPause
-	if pause := time.Second << min(step/(2*pauseEvery), doublings); step%pauseEvery == 0 && pause <= longestPause {
+	if pause := time.Second << (step / (2 * pauseEvery)); step%pauseEvery == 0 && pause <= longestPause {
+		p.isPausing.Store(true)
 		synctest.Sleep(pause)
+		p.isPausing.Store(false)
 		p.longest.Store(int64(pause))
 	}
 	p.steps.Add(1)
 }
 
-// await gives up when one step takes too long. It counts ticks, because a process that the computer has stopped misses them.
+// await gives up when one pause takes too long, or one command ten times as long. It counts ticks, because a process that the computer has stopped misses them.
 func (p *progress) await(done <-chan clockReport) clockReport {
 	const tick, patience = 10 * time.Millisecond, 40
 	ticks := time.Tick(tick)
-	for idle, steps := 0, int64(0); idle < patience; idle++ {
+	for idle, steps := 0, int64(0); idle < patience || idle < 10*patience && !p.isPausing.Load(); idle++ {
 		select {
 		case report := <-done:
 			return report

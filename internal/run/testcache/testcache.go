@@ -10,28 +10,36 @@ import (
 	"time"
 )
 
-// Watch makes go test run a test again when one of these files changes. The go command watches the files that a test looks
-// at, but only if their names begin with the folder of its module. So each name begins with the working directory,
-// even if it then goes up.
+// Watch makes go test run a test again when one of these files changes.
 func Watch(names ...string) error {
 	here, err := os.Getwd()
 	if err != nil {
 		return err
 	}
-	real, err := filepath.EvalSymlinks(here)
 	for _, name := range names {
-		if below, err := filepath.Rel(real, name); err == nil {
-			name = below
-		}
-		name = here + string(filepath.Separator) + name
+		name = through(here, name, name)
 		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Size() == 0 {
-			_, _ = os.ReadFile(name) // it may be an empty file that turns the cache off, here or in package build
+			_, _ = os.ReadFile(name) // it may be the empty file with which package build turns the cache off
 		}
 	}
-	return err
+	return nil
 }
 
-// packageFolder is the working directory before a test can change it. The go command ignores files outside the module.
+// through returns a name for a file that begins with a folder, even if it then goes up. The go command watches the files that a test
+// looks at, but only if their names begin with the folder of its module. If no way leads to the file, the name ends with otherwise.
+func through(folder, file, otherwise string) string {
+	real, err := filepath.EvalSymlinks(folder)
+	if err != nil {
+		real = folder
+	}
+	way, err := filepath.Rel(real, file)
+	if err != nil {
+		way = otherwise
+	}
+	return folder + string(filepath.Separator) + way
+}
+
+// packageFolder is the working directory before a test can change it.
 var packageFolder, _ = os.Getwd()
 
 // Disable keeps the result of this test program out of the cache. go test does not cache a test that has opened a file whose time of
@@ -49,17 +57,10 @@ var disable = sync.OnceValue(func() error {
 	return nil
 })
 
-// openFutureFile prefers the go command's own folder, which that command deletes.
+// openFutureFile uses the go command's own folder, which that command deletes, unless it is on another drive.
 func openFutureFile(folder string) error {
-	real, err := filepath.EvalSymlinks(packageFolder)
-	if err != nil {
-		return err
-	}
-	relative, err := filepath.Rel(real, folder)
-	if err != nil { // it is on another drive
-		relative = "."
-	}
-	name := packageFolder + string(filepath.Separator) + filepath.Join(relative, ".raftsim-random-seed")
+	const base = ".raftsim-random-seed"
+	name := through(packageFolder, filepath.Join(folder, base), base)
 	if err := os.WriteFile(name, nil, 0o644); err != nil {
 		return err
 	}
