@@ -5,9 +5,8 @@ package servers
 import (
 	"cmp"
 	"context"
-	"os"
-	"path/filepath"
 
+	"raftsim/internal/run/testcache"
 	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/programs"
@@ -37,27 +36,6 @@ func Scenarios(ctx context.Context, path string, flags ...string) ([]scenarios.S
 	if err != nil {
 		return nil, err
 	}
-	return cluster.NewSystem(set).Scenarios(), tellTestCache(inputs)
-}
-
-// tellTestCache makes go test run a test again when one of these files changes. Otherwise it would repeat "ok
-// (cached)" for a server that has got a bug, because the test does not import the server. The go command watches the
-// files that a test looks at, but only if their names begin with the folder of its module. So each name begins with
-// the working directory, even if it then goes up.
-func tellTestCache(names []string) error {
-	here, err := os.Getwd()
-	if err != nil {
-		return err
-	}
-	real, err := filepath.EvalSymlinks(here)
-	for _, name := range names {
-		if below, err := filepath.Rel(real, name); err == nil {
-			name = below
-		}
-		name = here + string(filepath.Separator) + name
-		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Size() == 0 {
-			_, _ = os.ReadFile(name) // it may be the empty file with which package build turns the cache off
-		}
-	}
-	return err
+	// The test does not import the server, so go test would repeat "ok (cached)" for a server that has got a bug.
+	return cluster.NewSystem(set).Scenarios(), testcache.Watch(inputs...)
 }
