@@ -26,7 +26,7 @@ import (
 // The bubble needs a process of its own. A state machine has no Close, so its goroutines never end, and its tickers can keep a bubble
 // busy for hours. And the runtime ends the process if a goroutine of the package, or a finalizer, uses a channel from the bubble.
 
-// clockVariable has the clockOrder of that process, and clockMark begins the line with its clockReport.
+// clockVariable has the clockOrder of that process, which prints clockMark before the pauses, and again with its clockReport.
 const clockVariable, clockMark = "RAFTSIM_CLOCK_CHECK", "raftsim clock check: "
 
 type clockOrder struct {
@@ -56,15 +56,15 @@ func checkClock(t testing.TB, scenario string, seed uint64, l limit) error {
 
 	text := string(out)
 	var report clockReport
-	_, line, _ := strings.CutLast(text, clockMark)
+	_, line, hasBegun := strings.CutLast(text, clockMark)
 	switch {
 	case json.NewDecoder(strings.NewReader(line)).Decode(&report) == nil:
 	case ctx.Err() != nil:
 		return errors.New("the check with a changed clock did not end; if it is only slow, raise --hang")
-	case !strings.Contains(text, clockMark):
-		report.Cut = fmt.Sprintf("a second process of the test did not get that far (%v)", err)
-	case outsideBubble.MatchString(line):
+	case outsideBubble.MatchString(text), !hasBegun && strings.Contains(text, "panic: deadlock"):
 		report.Cut = "it shares a channel or a timer with a goroutine that it has not started itself"
+	case !hasBegun:
+		report.Cut = fmt.Sprintf("a second process of the test did not get that far (%v)", err)
 	default:
 		return fmt.Errorf("it ends the process while time passes (%w):%s", err, line)
 	}
@@ -108,7 +108,6 @@ func serveClock(tb testing.TB, app *application.Subject, scenario string) bool {
 		return false
 	}
 	if t, ok := tb.(*testing.T); ok && app != nil && order.Test == t.Name() && order.Scenario == scenario {
-		fmt.Println("\n" + clockMark)
 		line, _ := json.Marshal(letTimePass(t, app, order.Seed)) // it has only texts
 		fmt.Printf("\n%s%s\n", clockMark, line)
 		os.Exit(0)
@@ -138,15 +137,26 @@ func letTimePass(t *testing.T, app *application.Subject, seed uint64) clockRepor
 	done := make(chan clockReport)
 	go synctest.Test(t, func(*testing.T) {
 		time.Sleep(50 * 365 * 24 * time.Hour) // a bubble begins in 2000, before the times that the package took at its start
-		var report clockReport
 		var instances []statemachine.StateMachine // no finalizer may run
-		for i, machine := range app.Machines() {
-			instances = append(instances, machine())
-			if err := traces[i].Repeat(instances[i], p.pause); err != nil {
-				report.Breach = fmt.Sprintf("it depends on the real clock, so replicas that apply the log at other times differ; use statemachine.Timed. "+
-					"With pauses of up to %v between the commands: %s%v", time.Duration(p.longest.Load()), app.Version(i), err)
-				break
+		repeat := func(pause func(step int)) error {
+			for i, machine := range app.Machines() {
+				m := machine()
+				instances = append(instances, m)
+				if err := traces[i].Repeat(m, pause); err != nil {
+					return fmt.Errorf("%s%w", app.Version(i), err)
+				}
 			}
+			return nil
+		}
+		err := repeat(func(int) { p.steps.Add(1) })
+		if err == nil {
+			fmt.Println("\n" + clockMark) // the state machine works in a bubble
+			err = repeat(p.pause)
+		}
+		var report clockReport
+		if err != nil {
+			report.Breach = fmt.Sprintf("it depends on the real clock, so replicas that apply the log at other times differ; use statemachine.Timed. "+
+				"In another year, and with pauses of up to %v between the commands: %v", time.Duration(p.longest.Load()), err)
 		}
 		done <- report
 		<-done
@@ -174,7 +184,7 @@ func (p *progress) pause(step int) {
 
 // await gives up when one pause takes too long, or one command ten times as long. It counts ticks, because a process that the computer has stopped misses them.
 func (p *progress) await(done <-chan clockReport) clockReport {
-	const tick, patience = 10 * time.Millisecond, 40
+	const tick, patience = 10 * time.Millisecond, 60
 	ticks := time.Tick(tick)
 	for idle, steps := 0, int64(0); idle < patience || idle < 10*patience && !p.isPausing.Load(); idle++ {
 		select {

@@ -77,6 +77,19 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 			}
 		}},
 		{name: "a goroutine resets it", want: clock, prepare: func(c *tally) { c.every(t, time.Hour, func() { c.value = 0 }) }},
+		{name: "its worker ends when idle", want: "it ends the process while time passes", prepare: func(c *tally) {
+			work := make(chan bool)
+			c.before = func([]byte) { work <- true }
+			go func() {
+				for {
+					select {
+					case <-work:
+					case <-time.After(time.Hour):
+						return
+					}
+				}
+			}()
+		}},
 		{name: "writes to dst", want: "-run 'TestSeedsChecksTheContractAndTheModel$' -sim.seed=7 -sim.runs=1", prepare: func(c *tally) {
 			c.before = func(dst []byte) {
 				if string(dst) == "before" {

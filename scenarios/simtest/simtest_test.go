@@ -295,7 +295,7 @@ func TestNotDeterministicIsExplained(t *testing.T) {
 		t.Fatal(err)
 	}
 	problems := seeds(t, cat, "restless", settings{seed: 1, runs: 3}, nil)
-	if len(problems) != 1 {
+	if len(problems) != 2 || !strings.Contains(problems[1], "breaks its contract") {
 		t.Fatalf("%d problems: %q", len(problems), problems)
 	}
 	for _, part := range []string{"(SMS/state-differs) on n", "  not deterministic: ", "  first difference at step ", ", after entry ", "  likely cause: the state machine's state after entry ",
