@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -52,17 +53,19 @@ func checkClock(t testing.TB, scenario string, seed uint64, l limit) error {
 	cmd.Dir = packageFolder
 	cmd.Env = append(os.Environ(), clockVariable+"="+string(order))
 	cmd.WaitDelay = time.Second
-	out, err := cmd.CombinedOutput()
+	out := &clockOutput{kill: cancel}
+	cmd.Stdout, cmd.Stderr = out, out
+	err := cmd.Run()
 
-	text := string(out)
+	text := string(out.text)
 	var report clockReport
 	_, line, hasBegun := strings.CutLast(text, clockMark)
 	switch {
 	case json.NewDecoder(strings.NewReader(line)).Decode(&report) == nil:
+	case out.hasLeftBubble, !hasBegun && strings.Contains(text, "panic: deadlock"):
+		report.Cut = "it shares a channel or a timer with a goroutine that it has not started itself"
 	case ctx.Err() != nil:
 		return errors.New("the check with a changed clock did not end; if it is only slow, raise --hang")
-	case outsideBubble.MatchString(text), !hasBegun && strings.Contains(text, "panic: deadlock"):
-		report.Cut = "it shares a channel or a timer with a goroutine that it has not started itself"
 	case !hasBegun:
 		report.Cut = fmt.Sprintf("a second process of the test did not get that far (%v)", err)
 	default:
@@ -77,7 +80,25 @@ func checkClock(t testing.TB, scenario string, seed uint64, l limit) error {
 	return nil
 }
 
-var outsideBubble = regexp.MustCompile(`(?m)^fatal error: .*(synctest|bubble)`)
+// clockOutput collects the output of that process. It kills the process after a fatal error about the bubble, because the runtime
+// can hang while it reports one.
+type clockOutput struct {
+	text          []byte
+	hasLeftBubble bool
+	kill          func()
+}
+
+var outsideBubble = regexp.MustCompile(`fatal error: .*(synctest|bubble)`)
+
+func (o *clockOutput) Write(p []byte) (int, error) {
+	line := bytes.LastIndexByte(o.text, '\n') + 1
+	o.text = append(o.text, p...)
+	if outsideBubble.Match(o.text[line:]) {
+		o.hasLeftBubble = true
+		o.kill()
+	}
+	return len(p), nil
+}
 
 // packageFolder is the working directory before a test can change it.
 var packageFolder, _ = os.Getwd()

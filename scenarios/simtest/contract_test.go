@@ -136,7 +136,7 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got := strings.Join(seeds(t, cat, "tally", settings{seed: 7, runs: 1}, nil), "\n")
+			got := strings.Join(seeds(t, cat, "tally", settings{seed: 7, runs: 1, hang: time.Minute}, nil), "\n")
 			if !strings.Contains(got, tc.want) || tc.want == "" && got != "" {
 				t.Errorf("got %q, want %q", got, tc.want)
 			}
