@@ -13,7 +13,7 @@ import (
 func Digest(value any) uint64 { return digest(reflect.ValueOf(value), map[address]uint64{}) }
 
 type address struct {
-	pointer uintptr
+	pointer any // only compared
 	of      reflect.Type
 }
 
@@ -22,7 +22,7 @@ func digest(v reflect.Value, seen map[address]uint64) (sum uint64) {
 		return 0
 	}
 	if v.Kind() == reflect.Pointer || v.Kind() == reflect.Map {
-		at := address{v.Pointer(), v.Type()}
+		at := address{v.UnsafePointer(), v.Type()}
 		if known, ok := seen[at]; ok {
 			return known
 		}
