@@ -100,8 +100,12 @@ func (r *relay) query(queries [][]byte, original statemachine.StateMachine) erro
 }
 
 // goBack restores earlier states. If a state only grows, later snapshots do not show what Restore leaves behind.
+// A machine may refuse such a snapshot, because no replica goes back.
 func (r *relay) goBack() error {
 	for _, s := range slices.Backward(r.earlier) {
+		if isRefused := restore(r.machine, bytes.Clone(s.snapshot)) != nil; isRefused {
+			break
+		}
 		if err := r.load(s); err != nil {
 			return fmt.Errorf("after Restore of an earlier snapshot, which must replace the whole state: %w", err)
 		}
