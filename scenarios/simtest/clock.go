@@ -157,7 +157,7 @@ func letTimePass(t *testing.T, app *application.Subject, seed uint64) clockRepor
 	var p progress
 	done := make(chan clockReport)
 	go synctest.Test(t, func(*testing.T) {
-		time.Sleep(50 * 365 * 24 * time.Hour) // a bubble begins in 2000, before the times that the package took at its start
+		time.Sleep(50 * 365 * 24 * time.Hour)     // a bubble begins in 2000, before the times that the package took at its start
 		var instances []statemachine.StateMachine // no finalizer may run
 		repeat := func(pause func(step int)) error {
 			for i, machine := range app.Machines() {
