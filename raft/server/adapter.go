@@ -46,6 +46,9 @@ type State struct {
 	// Members is the configuration by which the Raft counts votes and copies now. Leave it empty if the
 	// Raft cannot change its membership.
 	Members raft.ConfState
+	// Snapshot is the Index, the Term and the ConfState that the Raft remembers of its snapshot. It is
+	// optional: with it, a wrong value shows before the Raft uses it. ConfState may be empty if Members is.
+	Snapshot raft.SnapshotMeta
 }
 
 // Start is the state with which a Raft starts or restarts.

@@ -44,9 +44,9 @@ func (c driven) Step(now int64, from *raft.Message) error {
 	if m.Type == raft.MsgSnap {
 		whole := m
 		whole.Conf, m.Conf, m.Data = new(m.Conf.Clone()), new(m.Conf.Clone()), nil
-		c.arrived = &whole
+		c.arrived, c.given[m.Index] = &whole, snapshotIn(&whole)
 	}
-	c.adapter.Step(m)
+	c.step(m)
 	c.flush(from)
 	c.arrived = nil
 	return nil
@@ -165,7 +165,7 @@ func (c driven) Snapshotted(now int64, meta raft.SnapshotMeta) {
 	c.now, c.previous, c.snapshot = now, c.snapshot.Index, meta.Clone()
 	c.disk.compact(meta.Index)
 	if meta.Index > c.forgotten && meta.Index <= c.state.Commit {
-		c.forgotten = meta.Index
+		c.forgotten, c.given[meta.Index] = meta.Index, c.snapshot
 		c.adapter.(compacter).Compact(meta.Clone())
 		c.flush(nil)
 	}

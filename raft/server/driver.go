@@ -11,7 +11,8 @@ import (
 
 // A Driver is the storage and the transport of a Raft behind an [Adapter]. The Raft may take a write
 // for durable when the call returns: the driver holds back all that depends on it. The driver panics
-// with an [Error] if the adapter breaks its contract.
+// with an [Error] if the adapter breaks its contract. Where it knows the right value, it compares that
+// with the Raft's, and a difference is a violation.
 type Driver struct {
 	cfg     raft.Config
 	can     Abilities
@@ -37,6 +38,11 @@ type Driver struct {
 	readName     uint64
 	openReads    []namedRead // oldest first
 	answers      []raft.ReadState
+
+	asker  asker                        // zero outside Adapter.Step
+	given  map[uint64]raft.SnapshotMeta // by index: the snapshots that the Raft has got
+	report func(signature, text string)
+	broken []string // the signatures that are reported
 }
 
 // durableWaiter is a call of WhenDurable. Its ticket is 0 until the write is handed out.
@@ -47,7 +53,7 @@ type durableWaiter struct {
 
 func newDriver(cfg raft.Config, now int64, in *raft.InitialState, can Abilities) *Driver {
 	const idShift, incarnationShift = 56, 32
-	d := &Driver{cfg: cfg, can: can, now: now, timer: NewTimer(cfg, now, in.HardState)}
+	d := &Driver{cfg: cfg, can: can, now: now, timer: NewTimer(cfg, now, in.HardState), given: map[uint64]raft.SnapshotMeta{}}
 	d.readName = cfg.ID<<idShift | in.Incarnation<<incarnationShift%(1<<idShift)
 	d.disk = NewBlocking(in, func() raft.Status { return d.live })
 	d.disk.keepsCommit = true
@@ -68,6 +74,9 @@ func newDriver(cfg raft.Config, now int64, in *raft.InitialState, can Abilities)
 // restart replaces the Raft by one that starts with all that it has stored.
 func (d *Driver) restart() {
 	d.waiters, d.forgotten = nil, d.snapshot.Index
+	if d.snapshot.Index > 0 {
+		d.given[d.snapshot.Index] = d.snapshot
+	}
 	d.adapter = d.start(d, Start{
 		Config: d.cfg, Term: d.disk.state.Term, Vote: d.disk.state.Vote, Commit: d.committed(),
 		SnapshotIndex: d.snapshot.Index, SnapshotTerm: d.snapshot.Term, Members: d.snapshot.ConfState.Clone(),
@@ -78,6 +87,7 @@ func (d *Driver) restart() {
 // Save stores a term and the vote in it.
 func (d *Driver) Save(term, vote uint64) {
 	if hs := &d.disk.state; term != hs.Term || vote != hs.Vote {
+		d.checkSave(term, vote)
 		d.disk.Save(term, vote)
 	}
 }
@@ -86,6 +96,7 @@ func (d *Driver) Save(term, vote uint64) {
 // index on. So a Raft may also pass its whole log each time.
 func (d *Driver) Write(entries []raft.Entry) {
 	for len(entries) > 0 && d.hasEntry(entries[0].Index, entries[0].Term) {
+		d.checkKnown(&entries[0])
 		entries = entries[1:]
 	}
 	if len(entries) == 0 {
@@ -97,6 +108,7 @@ func (d *Driver) Write(entries []raft.Entry) {
 			breach("Driver.Write: Entry.Index is %d, but the next entry of the log is %d; a snapshot from the leader needs Driver.Install first", index, next+uint64(i))
 		}
 	}
+	d.checkStore("Driver.Write", next)
 	d.cut(next - 1)
 	entries = cloneEntries(entries)
 	d.disk.Write(entries)
@@ -114,14 +126,21 @@ func (d *Driver) Install() {
 	if d.hasEntry(m.Index, m.LogTerm) {
 		return // the state machine gets there with the entries of the log
 	}
-	d.snapshot = raft.SnapshotMeta{Index: m.Index, Term: m.LogTerm, ConfState: *m.Conf, Size: m.Size}
+	d.checkStore("Driver.Install", m.Index)
+	d.snapshot = snapshotIn(m)
 	d.configs = []configuration{{m.Index, *m.Conf}}
 	d.disk.install(m)
 }
 
+func snapshotIn(m *raft.Message) raft.SnapshotMeta {
+	return raft.SnapshotMeta{Index: m.Index, Term: m.LogTerm, ConfState: *m.Conf, Size: m.Size}
+}
+
 // Send sends a message when all is durable that the Raft has stored up to the end of the next Flush.
-// For a MsgSnap, the driver adds the data and the configuration of the snapshot.
+// Within Adapter.Step, a vote or an acknowledgement must follow the calls that store what it promises.
+// For a MsgSnap, the driver adds the data of the snapshot, and its configuration if Conf is nil.
 func (d *Driver) Send(m raft.Message) {
+	d.asker.note(&m)
 	if m.Type != raft.MsgSnap || d.addSnapshot(&m) {
 		d.sent = append(d.sent, m)
 	}
@@ -163,6 +182,7 @@ func (d *Driver) LeaderIsSilent() bool { return d.timer.Silent(d.now) }
 // It asks for another one if the receiver has joined since, because some Rafts refuse a snapshot that does
 // not list them.
 func (d *Driver) addSnapshot(m *raft.Message) bool {
+	d.checkSent(m)
 	s := d.snapshot
 	isTooOld := s.Index == 0 || s.Index < m.Index
 	hasJoined := !s.ConfState.IsMember(m.To) && d.configAt(d.disk.applied).conf.IsMember(m.To)
@@ -184,6 +204,7 @@ func (d *Driver) flush(m *raft.Message) {
 		breach("Flush: State.LastIndex is %d, but Driver.Write and Driver.Install have stored the log only up to entry %d", s.LastIndex, d.disk.last())
 	}
 	d.cut(max(s.LastIndex, d.disk.offset))
+	d.checkState(&s)
 	d.disk.sent, d.sent = append(d.disk.sent, byReceiver(d.sent)...), d.sent[:0]
 	d.disk.urgent, d.urgent = append(d.disk.urgent, byReceiver(d.urgent)...), d.urgent[:0]
 	d.describe(s, m)

@@ -39,10 +39,11 @@ func (a *adapter) Compact(s raft.SnapshotMeta) {
 }
 
 func (a *adapter) Flush() server.State {
-	r := a.raft
+	r, snapshot := a.raft, a.raft.log[0]
 	return server.State{
 		Role: roles[r.role], Term: r.term, Vote: r.vote, Commit: r.commit, LastIndex: r.last().Index,
-		Members: raft.ConfState{Voters: r.config.Members},
+		Members:  raft.ConfState{Voters: r.config.Members},
+		Snapshot: raft.SnapshotMeta{Index: snapshot.Index, Term: snapshot.Term, ConfState: raft.ConfState{Voters: snapshot.Members}},
 	}
 }
 
@@ -58,12 +59,16 @@ var (
 	types = [...]raft.MessageType{AskVote: raft.MsgVote, GiveVote: raft.MsgVoteResp, Append: raft.MsgApp, Appended: raft.MsgAppResp, Snapshot: raft.MsgSnap}
 )
 
-// pack translates a message for the simulator, which knows the members of a snapshot.
+// pack translates a message for the simulator.
 func pack(m Message) raft.Message {
-	return raft.Message{
+	out := raft.Message{
 		Type: types[m.Kind], From: m.From, To: m.To, Term: m.Term, Reject: m.Refused,
 		Index: m.Index, LogTerm: m.LogTerm, Commit: m.Commit, Entries: packEntries(m.Entries),
 	}
+	if m.Kind == Snapshot {
+		out.Conf = &raft.ConfState{Voters: m.Members}
+	}
+	return out
 }
 
 func unpack(m raft.Message) Message {

@@ -77,6 +77,9 @@ func (n *node) startProcess() {
 		initial.FirstVoters = serverIDs(cfg.Servers)
 		core, err := newCore(c, now, initial)
 		n.core = core
+		if driven, ok := core.(selfChecking); ok {
+			driven.ReportMistakes(n.reportMistake)
+		}
 		return core, err
 	}
 	// A server promises to notice lost data if the disk shows that the data was there. Data after

@@ -5,6 +5,7 @@ package naivepage_test
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -92,6 +93,16 @@ func mend(t *testing.T, source, change string) string {
 // selects one.
 func build(t *testing.T, all []step, stages []string) (program string) {
 	t.Helper()
+	sources := map[int]string{}
+	for _, s := range all {
+		sources[s.mended] = stages[s.mended]
+	}
+	return buildWith(t, sources, `"raftsim/cmd/simrun/cli"; "raftsim/scenarios"`, "cli.Run(scenarios.With(newCore, can)...)")
+}
+
+// buildWith compiles a program whose main function has these statements, with newCore and can of the source that STAGE selects.
+func buildWith(t *testing.T, sources map[int]string, imports, statements string) (program string) {
+	t.Helper()
 	here, err := filepath.Abs(".")
 	if err != nil {
 		t.Fatal(err)
@@ -105,34 +116,32 @@ func build(t *testing.T, all []step, stages []string) (program string) {
 		}
 		overlay.Replace[filepath.Join(here, folder, name)] = file
 	}
-	imports, cores := "", ""
-	for i, source := range stages {
-		if !slices.ContainsFunc(all, func(s step) bool { return s.mended == i }) {
-			continue
-		}
+	cores := ""
+	for _, i := range slices.Sorted(maps.Keys(sources)) {
 		folder := fmt.Sprintf("stage%d", i)
-		raft, adapter, _ := strings.Cut(source, nextFile)
+		raft, adapter, _ := strings.Cut(sources[i], nextFile)
 		for name, text := range map[string]string{
 			"raft.go": raft, "adapter.go": adapter, "export.go": "package main\n\nvar NewCore, Can = newCore, can\n",
 		} {
 			add(folder, name, strings.Replace(text, "package main", "package "+folder, 1))
 		}
-		imports += fmt.Sprintf("\t%q\n", "raftsim/internal/dev/naivepage/"+folder)
-		cores += fmt.Sprintf("\t\t\"%d\": scenarios.With(%s.NewCore, %[2]s.Can),\n", i, folder)
+		imports += fmt.Sprintf("\n\t%q", "raftsim/internal/dev/naivepage/"+folder)
+		cores += fmt.Sprintf("\t\t\"%d\": {%s.NewCore, %[2]s.Can},\n", i, folder)
 	}
 	add("stages", "main.go", `package main
 
 import (
 	"os"
 
-	"raftsim/cmd/simrun/cli"
-	"raftsim/scenarios"
-`+imports+`)
+	"raftsim/raft/server"
+	`+imports+`
+)
 
 func main() {
-	cores := map[string][]scenarios.Scenario{
-`+cores+`	}
-	cli.Run(cores[os.Getenv("STAGE")]...)
+	stage := map[string]struct{ newCore server.NewCore; can server.Abilities }{
+`+cores+`	}[os.Getenv("STAGE")]
+	newCore, can := stage.newCore, stage.can
+	`+statements+`
 }
 `)
 	text, err := json.Marshal(overlay)

@@ -3,6 +3,7 @@ package main
 import (
 	"testing"
 
+	"raftsim/raft/server/servertest"
 	"raftsim/scenarios"
 	"raftsim/scenarios/simtest"
 )
@@ -19,6 +20,9 @@ func catalogue(t *testing.T) *scenarios.Catalogue {
 
 // TestSeeds runs some seeds of each scenario.
 func TestSeeds(t *testing.T) { flags.Seeds(t, catalogue(t)) }
+
+// TestLateMessages has short histories in which any message can arrive late.
+func TestLateMessages(t *testing.T) { servertest.CheckLateMessages(t, newCore, can) }
 
 // TestOldFailures replays the seed files of bugs that are fixed.
 func TestOldFailures(t *testing.T) { simtest.Corpus(t, catalogue(t), "testdata/seeds") }

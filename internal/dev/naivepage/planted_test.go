@@ -1,0 +1,68 @@
+package naivepage_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// The checks without seeds find these mistakes in the corrected Raft, and accept its unusual but correct variants.
+func TestPlantedMistakes(t *testing.T) {
+	const (
+		compact  = "func (r *Raft) Compact(snapshot Entry) {"
+		installs = "if !r.has(m.Index, m.LogTerm) {\n\t\tr.install"
+		oldTerm  = "case m.Term < r.term: //"
+	)
+	plants := []struct {
+		edits []string // pairs of an old and a new text
+		want  string
+	}{
+		{nil, "PASS"},
+		{[]string{
+			"max(r.commit, min(m.Commit, equal))", "max(r.first(), min(m.Commit, equal))", // the commit index falls
+			"r.host.SaveEntries(entries)", "r.host.SaveEntries(r.log[1:])",
+			"Index: r.commit, Refused: true})", "Index: min(m.Index-1, r.last().Index), Refused: true})", // one step back
+			"\t\tSnapshot: raft.SnapshotMeta{", "\t\t// ", "r, snapshot := a.raft, a.raft.log[0]", "r := a.raft",
+			"out.Conf = &raft.ConfState{Voters: m.Members}", "",
+		}, "PASS"},
+		{[]string{"\tr.store(m.Entries...)\n", "\tdefer r.store(m.Entries...)\n"}, "stores it only afterwards (Driver.Write)"},
+		{[]string{"LogTerm: r.log[0].Term, M", "LogTerm: r.term, M"}, "(MsgSnap), but that entry is of term"},
+		{[]string{", Members: r.log[0].Members})", "})"}, "with the members () (MsgSnap)"},
+		{[]string{compact, compact + " snapshot.Members = r.log[0].Members"}, "(State.Snapshot), but as of that entry"},
+		{[]string{compact, compact + " snapshot.Term = r.term"}, "(State.Snapshot), but that entry is of term"},
+		{[]string{installs, "if m.Index > r.commit {\nr.install"}, "must not remove entries that match"},
+		{[]string{installs, "if m.Index > r.last().Index {\nr.install"}, "which does not have that entry"},
+		{[]string{oldTerm, "case m.Term < r.term && m.Kind == Appended: //"}, "are no majority"},
+		{[]string{oldTerm, "case m.Term < r.term && m.Kind == GiveVote: //"}, "no majority has that entry"},
+		{[]string{"granted := m.Term == r.term &&", "granted :="}, "must refuse a request of an earlier term"},
+		{[]string{"answerAppend(m Message) {\n\tr.role = Follower", "answerAppend(m Message) {"}, "stays a candidate"},
+		{[]string{"r.term+1, r.id, true", "r.term+1, 0, true"}, "a server votes once in a term"},
+		{[]string{" && r.at(most).Term == r.term", "", "\tr.Propose(nil)\n", ""}, "by counting its copies"},
+	}
+	_, stages := steps(t)
+	sources := map[int]string{}
+	for i, p := range plants {
+		sources[i] = stages[len(stages)-1]
+		for at := 0; at < len(p.edits); at += 2 {
+			if n := strings.Count(sources[i], p.edits[at]); n != 1 {
+				t.Fatalf("the source has %q %d times", p.edits[at], n)
+			}
+			sources[i] = strings.Replace(sources[i], p.edits[at], p.edits[at+1], 1)
+		}
+	}
+	program := buildWith(t, sources, `"testing"; "raftsim/raft/server/servertest"`, `check := func(t *testing.T) {
+		if servertest.CheckCore(t, newCore, can); !t.Failed() {
+			servertest.CheckLateMessages(t, newCore, can)
+		}
+	}
+	testing.Main(func(_, _ string) (bool, error) { return true, nil }, []testing.InternalTest{{Name: "Test", F: check}}, nil, nil)`)
+	for i, p := range plants {
+		cmd := exec.Command(program)
+		cmd.Env = append(os.Environ(), fmt.Sprintf("STAGE=%d", i))
+		if out, _ := cmd.Output(); !strings.Contains(string(out), p.want) { // a failure has an exit code
+			t.Errorf("with the edits %q, the checks print\n%s\nand not %q", p.edits, out, p.want)
+		}
+	}
+}
