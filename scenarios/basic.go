@@ -10,7 +10,7 @@ func Basic(newCore server.NewCore) []Scenario {
 	for _, s := range builtinScenarios() {
 		switch s.Name {
 		case "calm", "partitions", "crashes":
-			s.NewCore, s.Make = newCore, withoutReadIndex(s.Make)
+			s.NewCore, s.Make, s.isBasic = newCore, withoutReadIndex(s.Make), true
 			list = append(list, s)
 		}
 	}

@@ -31,8 +31,9 @@ type SeedFile struct {
 	Expect Expect // Verdict is Unstated if the file has no section expect
 	// Core names the Raft core of the case. Catalogue.FormatSeedFile sets it. Older files and those of other protocols have none.
 	Core string
-	// Undeclared has the promises beyond the paper that this core did not make: see server.Abilities. Catalogue.FormatSeedFile sets it.
-	Undeclared []string
+	// Undeclared has the promises beyond the paper that this core did not make, and Abilities has the other fields of
+	// server.Abilities that it has set, or "none". Catalogue.FormatSeedFile sets both. Older files have no Abilities.
+	Abilities, Undeclared []string
 	// Recorded has the disturbances of the recorded run. Only a file of real servers with random faults keeps them: see Explicit.
 	Recorded []sim.Disturbance
 	// IsEdited says that the case of a file of real servers or Go tests has changed since its result was recorded.
@@ -182,6 +183,7 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 		head = append(appendTests(failing.appendTo(nil, "\n"), f.Expect.Tests), head...)
 	}
 	head = append(comment{name: undeclaredComment, value: strings.Join(f.Undeclared, " ")}.appendTo(nil, "\n"), head...)
+	head = append(comment{name: abilitiesComment, value: strings.Join(f.Abilities, " ")}.appendTo(nil, "\n"), head...)
 	head = append(comment{name: coreComment, value: f.Core}.appendTo(seedflags.Append(nil, flags), "\n"), head...)
 	var overrides []byte
 	for _, d := range c.Overrides {

@@ -74,7 +74,8 @@ func (c *Catalogue) FormatSeedFile(f *SeedFile) ([]byte, error) {
 		return nil, err
 	}
 	named := *f
-	named.Core, named.Undeclared = s.core(), s.Undeclared()
+	named.Core = s.core()
+	named.Abilities, named.Undeclared = s.declaration()
 	return named.format(v, keys, stated(s.protocol()).Flags)
 }
 

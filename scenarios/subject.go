@@ -18,9 +18,6 @@ import (
 // coreComment begins the line of case.toml that names the core.
 const coreComment = "# core:"
 
-// undeclaredComment begins the line with SeedFile.Undeclared.
-const undeclaredComment = "# undeclared:"
-
 // These are the names of cores without a package.
 const builtinCore, unnamedCore = "built-in", "own"
 
@@ -46,14 +43,6 @@ func (s *Scenario) typeOfCore() string {
 	return s.coreType()
 }
 
-// Undeclared returns the promises beyond the paper that the core of the scenario does not make.
-func (s *Scenario) Undeclared() []string {
-	if s.Abilities == nil {
-		return nil
-	}
-	return s.Abilities.Undeclared()
-}
-
 // sampleType names the type of the cores, or that of their adapters. It makes a core that never runs.
 func (s *Scenario) sampleType() (string, error) {
 	cfg := raft.Config{ID: 1, ElectionTimeout: time.Second, HeartbeatInterval: time.Second / 10}
@@ -69,23 +58,26 @@ func (s *Scenario) Tested(identity string) *evidence.Tested {
 	if system, ok := s.Protocol.(evidence.System); ok {
 		return system.Tested(identity)
 	}
-	t := new(evidence.Tested)
+	t := demandsOf(s.declaration())
 	for _, name := range namesOf(s.core()) {
 		t.AddSubject(name)
-	}
-	for _, name := range s.Undeclared() {
-		t.AddPromise(evidence.Rules{"LIVE/", "BOUND/"}, "Abilities."+name, -1)
 	}
 	return t
 }
 
-// checkCore refuses the file of another core. It sets f.Core and f.Undeclared.
+// checkCore refuses the file of another core. It sets f.Core, f.Abilities and f.Undeclared.
 func (p *fileParser) checkCore(s *Scenario, f *SeedFile) error {
 	at := p.first[sectionCase] - 1
 	for line := range strings.Lines(p.text[sectionCase]) {
 		at++
 		if names, ok := strings.CutPrefix(strings.TrimSpace(line), undeclaredComment); ok {
 			f.Undeclared = strings.Fields(names)
+		}
+		if names, ok := strings.CutPrefix(strings.TrimSpace(line), abilitiesComment); ok {
+			f.Abilities = strings.Fields(names)
+			if name, isUnknown := unknownAbility(f.Abilities); isUnknown {
+				return p.fail(at, "%.40q is not a field of server.Abilities: the line must be like %q", name, abilitiesComment+" Snapshots Transfer")
+			}
 		}
 		name, isCore := strings.CutPrefix(strings.TrimSpace(line), coreComment)
 		if !isCore || s.core() == "" {

@@ -3,6 +3,7 @@ package store
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"raftsim/internal/check/evidence"
 )
@@ -27,6 +28,25 @@ func (s Scope) tested() *evidence.Tested {
 		t.AddSearch(name, level)
 	}
 	return t
+}
+
+// abilities returns the part with the abilities of a core. The plans of 2ea5a254 and earlier have only its promises.
+func (s Scope) abilities() Scope {
+	part := maps.Clone(s)
+	maps.DeleteFunc(part, func(name string, level int64) bool { return level < 0 || !strings.HasPrefix(name, evidence.OfCore) })
+	return part
+}
+
+// noteAbilities lets the first abilities that a plan records stand for those of the older plans with the finding.
+func (t *track) noteAbilities(s sight) {
+	abilities := s.scope.abilities()
+	for i, older := range t.scopes[s.Scenario] {
+		if len(abilities) > 0 && len(older.abilities()) == 0 {
+			whole := maps.Clone(abilities)
+			maps.Copy(whole, older)
+			t.scopes[s.Scenario] = slices.Replace(slices.Clone(t.scopes[s.Scenario]), i, i+1, whole)
+		}
+	}
 }
 
 // withWork returns the most runs of a plan in which the check of the finding had work, and names the work that all lack.
@@ -67,6 +87,7 @@ func (t *track) noteScopes(sights []sight) {
 		}
 	}
 	for _, s := range sights {
+		t.noteAbilities(s)
 		if s.Runs > 0 {
 			add(s)
 		}

@@ -57,6 +57,8 @@ func TestStatesOfFindings(t *testing.T) {
 	scope := func(s Scope) change { return func(c *Checkpoint) { c.Plan.Scopes = map[string]Scope{"calm": s} } }
 	kills, pauses := scope(Scope{"kill": 1, "recovery": -5}), scope(Scope{"pause": 1, "recovery": -5})
 	afterKill := is("new 0/46 exit 1", shows(bugA, 10), kills)
+	unrecorded, withSnapshots := scope(Scope{"Abilities.Strict": -1}), scope(Scope{"Abilities.Strict": -1, "Abilities.Snapshots": 1, "Abilities.Transfer": 1})
+	withoutSnapshots := scope(Scope{"Abilities.Strict": -1, "Abilities.Transfer": 1})
 	client := func(hash string) change {
 		return func(c *Checkpoint) { c.Plan.Checks = map[string]Checks{"calm": {"the client": hash}} }
 	}
@@ -67,6 +69,14 @@ func TestStatesOfFindings(t *testing.T) {
 	onARM := func(c *Checkpoint) { c.Plan.Build.Architecture = "arm64" }
 	withClient := is("new 0/46 exit 1", shows(bugA, 10), client("a"))
 	for name, nights := range map[string][]night{
+		"a core that declares less proves nothing": {
+			is("new 0/46 exit 1", shows(bugA, 10), withSnapshots), is("not seen 0/46 exit 0", withoutSnapshots), is("fixed 100/46 exit 0", withSnapshots),
+		},
+		"an older night gets the next abilities": {
+			is("new 0/46 exit 1", shows(bugA, 10), unrecorded), is("known 0/46 exit 1", shows(bugA, 10), withSnapshots),
+			is("not seen 0/46 exit 0", withoutSnapshots), is("fixed 100/46 exit 0", withSnapshots),
+		},
+		"a night without abilities does not prevent a fix": {is("new 0/46 exit 1", shows(bugA, 10), unrecorded), is("fixed 100/46 exit 0", withSnapshots)},
 		"with another client it is only gone": {
 			withClient, is("not seen 9/46 exit 0", runs("calm", 9), client("b")), is("gone 109/46 exit 0", client("b")), is("gone 209/46 exit 0", client("b")),
 			is("gone 218/46 exit 0", runs("calm", 9), client("a")), is("fixed 109/46 exit 0", client("a")),

@@ -27,6 +27,9 @@ type Demand struct {
 	Rules Rules // the rules that it can hide, also in a case that lists its own faults and operations
 }
 
+// OfCore begins the name of each demand that comes from a field of server.Abilities.
+const OfCore = "Abilities."
+
 // Rules has the beginnings of signatures, such as "LIVE/" or "LIN/not-isolated".
 type Rules []string
 

@@ -3,6 +3,7 @@
 package fieldtags
 
 import (
+	"iter"
 	"reflect"
 	"strings"
 	"time"
@@ -27,6 +28,17 @@ func Sections(v any) (all []Field) {
 		}
 	}
 	return all
+}
+
+// Switches yields the name and the value of each field of a struct that is a bool, in order.
+func Switches[T any](v T) iter.Seq2[string, bool] {
+	return func(yield func(string, bool) bool) {
+		for field, value := range reflect.ValueOf(v).Fields() {
+			if value.Kind() == reflect.Bool && !yield(field.Name, value.Bool()) {
+				return
+			}
+		}
+	}
 }
 
 // Copy copies the field with a key from one struct of structs to another one of the same type. Both are pointers. It reports whether

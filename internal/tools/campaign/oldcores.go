@@ -4,9 +4,7 @@ package campaign
 
 import (
 	"fmt"
-	"slices"
 	"strings"
-	"time"
 
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -35,23 +33,4 @@ func DoubtOfCore(cat *scenarios.Catalogue, f *scenarios.SeedFile) (doubt string,
 		return "", false
 	}
 	return "This file does not name its Raft core, so check that this program has the core that failed.", false
-}
-
-// lapsedRule is for a file whose run no longer fails. It says so if the reason is that the core promises less than
-// when the file was written, and otherwise returns "".
-func lapsedRule(cat *scenarios.Catalogue, f *scenarios.SeedFile, stop sim.Stopper, hang time.Duration) (string, error) {
-	s, err := cat.Lookup(f.Case.Scenario)
-	if err != nil {
-		return "", err
-	}
-	lapsed := slices.DeleteFunc(s.Undeclared(), func(name string) bool { return slices.Contains(f.Undeclared, name) })
-	if len(lapsed) == 0 {
-		return "", nil
-	}
-	res, err := Guarded(cat, f.Case, scenarios.RunOptions{Promises: lapsed, Stop: stop}, hang)
-	if err != nil || res.Verdict != scenarios.Violation || !broke(res, f.Expect.Signature) {
-		return "", err
-	}
-	return fmt.Sprintf("the rule no longer applies, and nothing is fixed: the run still breaks %s if server.Abilities declares %s. "+
-		"Declare what your Raft has, or delete the file", sim.Printable(f.Expect.Signature), strings.Join(lapsed, ", ")), nil
 }

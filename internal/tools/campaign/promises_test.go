@@ -18,6 +18,8 @@ type habits struct {
 	deaf          bool // it has no check of the quorum
 	keepsTransfer bool // it refuses commands for the rest of the term
 	sendsEarly    bool
+	acksEarly     bool // Step passes on the messages, and then the writes
+	flushesEarly  bool // Flush does so
 }
 
 // drivenRaft is package raft behind a server.Driver, with its own timers.
@@ -45,6 +47,9 @@ func (a *drivenRaft) Step(m raft.Message) {
 		m.RejectHint, m.LogTerm = m.Index-1, m.Term
 	}
 	_ = a.raft.Step(a.driver.Now(), &m)
+	if a.acksEarly {
+		a.drain(true)
+	}
 }
 
 func (a *drivenRaft) Tick()           { a.raft.Tick(a.driver.Now()) }
@@ -67,10 +72,21 @@ func (a *drivenRaft) Transfer(to uint64) {
 }
 
 func (a *drivenRaft) Flush() server.State {
+	a.drain(a.flushesEarly)
+	st := a.raft.Status()
+	return server.State{Role: st.Role, Term: st.Term, Vote: st.Vote, Commit: st.Commit, LastIndex: st.LastIndex, Members: a.raft.ConfState(st.LastIndex)}
+}
+
+func (a *drivenRaft) drain(sendsFirst bool) {
 	for a.raft.HasReady() {
 		rd := a.raft.Ready()
-		a.driver.Save(rd.HardState.Term, rd.HardState.Vote)
-		a.driver.Write(rd.Entries)
+		store := func() {
+			a.driver.Save(rd.HardState.Term, rd.HardState.Vote)
+			a.driver.Write(rd.Entries)
+		}
+		if !sendsFirst {
+			store()
+		}
 		for _, m := range slices.Concat(rd.Messages, rd.Dependent) {
 			m.Entries = slices.Clone(m.Entries)
 			if a.sendsEarly {
@@ -79,20 +95,25 @@ func (a *drivenRaft) Flush() server.State {
 				a.driver.Send(m)
 			}
 		}
+		if sendsFirst {
+			store()
+		}
 		if n := len(rd.Committed); n > 0 {
 			a.raft.Applied(a.driver.Now(), rd.Committed[n-1].Index)
 		}
 		a.raft.Advance(a.driver.Now(), rd.Ticket)
 	}
-	st := a.raft.Status()
-	return server.State{Role: st.Role, Term: st.Term, Vote: st.Vote, Commit: st.Commit, LastIndex: st.LastIndex, Members: a.raft.ConfState(st.LastIndex)}
 }
 
 var paperAbilities = server.Abilities{SingleChanges: true, Transfer: true}
 
 func (h habits) catalogue(t *testing.T, promises ...string) *scenarios.Catalogue {
 	t.Helper()
-	can := paperAbilities.Promising(promises...)
+	return h.declaring(t, paperAbilities.Promising(promises...))
+}
+
+func (h habits) declaring(t *testing.T, can server.Abilities) *scenarios.Catalogue {
+	t.Helper()
 	cat, err := scenarios.NewCatalogue(scenarios.With(server.Drive(h.start, can), can)...)
 	if err != nil {
 		t.Fatal(err)
@@ -152,9 +173,11 @@ const (
 
 func TestDrivenCore(t *testing.T) {
 	servertest.CheckCore(t, server.Drive(habits{}.start, paperAbilities), paperAbilities)
+	servertest.CheckLateMessages(t, server.Drive(habits{flushesEarly: true}.start, paperAbilities), paperAbilities)
 	for want, found := range map[string][]string{
 		"Driver.SendNow: State.Commit is":            servertest.Mistakes(server.Drive(habits{sendsEarly: true}.start, paperAbilities), paperAbilities),
 		"do not set Abilities.AppliedConfigurations": mistakesWith(server.Abilities{SingleChanges: true, AppliedConfigurations: true}),
+		"and stores it only afterwards":              servertest.Mistakes(server.Drive(habits{acksEarly: true}.start, paperAbilities), paperAbilities),
 		"needs the adapter's method Compact":         mistakesWith(server.Abilities{Snapshots: true}),
 	} {
 		if len(found) != 1 || !strings.Contains(found[0], want) {
@@ -198,7 +221,7 @@ func TestPromisesBeyondThePaper(t *testing.T) {
 			if r := replayed(t, paper, f); r.Outcome != Undecided || !strings.Contains(r.Summary(), "declares "+tc.promise+".") {
 				t.Errorf("without the promise: %s", r.Summary())
 			}
-			f.Undeclared = nil // as in the files of 6f751d4e
+			f.Abilities, f.Undeclared = nil, nil // as in the files of 6f751d4e
 			if r := replayed(t, paper, f); r.Outcome != Undecided || !strings.Contains(r.Summary(), "the rule no longer applies") {
 				t.Errorf("an older file: %s", r.Summary())
 			}
@@ -206,6 +229,63 @@ func TestPromisesBeyondThePaper(t *testing.T) {
 				t.Errorf("after a fix: %s", r.Summary())
 			}
 		})
+	}
+}
+
+// A run reports the mistakes that the driver sees under their rules, and goes on. The order in Flush is free.
+func TestMistakesBehindTheDriver(t *testing.T) {
+	for h, want := range map[habits][]string{
+		{acksEarly: true}:    {"DUR/acknowledged-before-durable", "DUR/vote-not-on-disk"},
+		{flushesEarly: true}: nil,
+	} {
+		cat := h.catalogue(t)
+		f := scripted(t, cat, "crash-at n1 #0 = at 300ms for 400ms")
+		f.Case.Options.Run.Window /= 9
+		var broken []string
+		for _, v := range replayed(t, cat, f).Result.Violations {
+			broken = append(broken, v.Signature())
+		}
+		if broken = slices.Compact(slices.Sorted(slices.Values(broken))); !slices.Equal(broken, want) {
+			t.Errorf("%+v breaks %q, want %q", h, broken, want)
+		}
+	}
+}
+
+// A passing run shows no fix if the core has dropped an ability, or has declared an excuse.
+func TestCoreThatDeclaresLess(t *testing.T) {
+	const line = "# abilities: Transfer SingleChanges\n"
+	recording := habits{}.catalogue(t)
+	f := scripted(t, recording, "")
+	f.Case.Options.Run.Window /= 30
+	f.Expect = scenarios.Expect{Verdict: scenarios.Violation, Signature: "ES/two-leaders-in-term"}
+	text, err := recording.FormatSeedFile(f)
+	if err != nil || !strings.Contains(string(text), line) {
+		t.Fatalf("%v: the file must have %q:\n%s", err, line, text)
+	}
+	for _, tc := range []struct {
+		name, line string
+		can        server.Abilities
+		want       string
+	}{
+		{"the same", line, paperAbilities, "passes now"},
+		{"more", line, server.Abilities{SingleChanges: true, Transfer: true, Learners: true, PreVote: true}, "passes now"},
+		{"less", line, server.Abilities{SingleChanges: true}, "undecided: the run shows no fix, because it tests less than the recorded one, whose server.Abilities had Transfer."},
+		{"an excuse", line, server.Abilities{SingleChanges: true, Transfer: true, EarlyChanges: true}, "had EarlyChanges unset."},
+		{"an excuse less", "# abilities: EarlyChanges\n", server.Abilities{}, "passes now"},
+		{"no ability, and an excuse", "# abilities: none\n", server.Abilities{EarlyChanges: true}, "had EarlyChanges unset."},
+		{"an older file", "", server.Abilities{EarlyChanges: true}, "passes now"},
+		{"a typing error", "# abilities: Transfers\n", paperAbilities, `"Transfers" is not a field of server.Abilities`},
+	} {
+		cat := habits{}.declaring(t, tc.can)
+		got := ""
+		if f, err := cat.ParseSeedFile("case", []byte(strings.Replace(string(text), line, tc.line, 1))); err != nil {
+			got = err.Error()
+		} else {
+			got = replayed(t, cat, f).Summary()
+		}
+		if !strings.Contains(got, tc.want) {
+			t.Errorf("%s: %s; want %q", tc.name, got, tc.want)
+		}
 	}
 }
 

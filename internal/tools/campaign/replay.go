@@ -228,8 +228,8 @@ func (k *Known) replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenar
 	} else if !unstated && r.Outcome == PassesNow && !shrink.Reseeds(cat, f.Case.Scenario) {
 		r.doubt = r.allIdle()
 	}
-	if res.Verdict != scenarios.Violation && f.Expect.Verdict == scenarios.Violation {
-		lapsed, err := lapsedRule(cat, f, o.Stop, hang)
+	if res.Verdict != scenarios.Violation && f.Expect.Verdict != scenarios.Pass {
+		lapsed, err := declaresLess(cat, f, o.Stop, hang)
 		if err != nil {
 			return nil, err
 		}
