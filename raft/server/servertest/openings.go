@@ -12,7 +12,20 @@ type opening struct {
 }
 
 func openings() []opening {
-	return []opening{{3, (*history).snapshotBelowTail}, {3, (*history).snapshotInConflict}, {5, (*history).oldAcknowledgement}}
+	return []opening{
+		{3, (*history).twoCandidates}, {3, (*history).snapshotBelowTail}, {3, (*history).snapshotInConflict}, {5, (*history).oldAcknowledgement},
+	}
+}
+
+// twoCandidates lets n1 and n2 ask n3 and each other for a vote in the same term.
+func (h *history) twoCandidates() bool {
+	const rounds = 2 // for pre-votes and votes
+	isRight := h.campaign(h.members[0]) && h.campaign(h.members[1])
+	for range rounds {
+		isRight = isRight && h.carry(1, 3) && h.carry(2, 3) && h.carry(1, 2) && h.carry(2, 1) &&
+			h.carry(3, 1) && h.carry(3, 2) && h.carry(1, 2)
+	}
+	return isRight
 }
 
 // snapshotBelowTail sends n3 a snapshot that ends before the entries which it has acknowledged, and after its commit index.
