@@ -31,6 +31,7 @@ func (s *Scenario) declaration() (abilities, undeclared []string) {
 	case s.NewCore == nil:
 		return nil, nil
 	}
+	can.LeaderReads = can.ReadsOnLeader() // so a core that goes on to ReadIndex drops nothing
 	for name, isSet := range fieldtags.Switches(can) {
 		if isSet && !slices.Contains(promises, name) {
 			abilities = append(abilities, name)

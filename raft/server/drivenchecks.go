@@ -120,8 +120,8 @@ func (d *Driver) checkState(s *State) {
 	if s.Commit > max(d.live.Commit, d.disk.last()) {
 		d.accuse("SMS/commit-beyond-log", "raises its commit index to %d (State.Commit), but its log ends with entry %d", s.Commit, d.disk.last())
 	}
-	// An empty log may have the LastIndex 0. The checkers see the loss of committed entries after the snapshot.
-	if 0 < s.LastIndex && s.LastIndex < d.disk.offset && d.live.Commit <= d.disk.offset {
+	// An empty log may have the LastIndex 0.
+	if 0 < s.LastIndex && s.LastIndex < d.disk.offset {
 		d.accuse("SMS/committed-truncated", "cuts its log back to entry %d (State.LastIndex), but its snapshot has the entries up to %d", s.LastIndex, d.disk.offset)
 	}
 }

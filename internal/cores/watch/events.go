@@ -424,6 +424,14 @@ func (n *Server) MomentReached(m server.Moment) {
 	}
 }
 
+// DriverReported is called with a mistake that only a server.Driver can see. The server goes on.
+func (n *Server) DriverReported(signature, text string) {
+	if n != nil {
+		rule, _ := checker.RuleOf(signature)
+		n.watcher.AddFinding(rule.Property, rule.Name, n.ID, text)
+	}
+}
+
 // MessageSent is called when the server sends a message to another server.
 func (n *Server) MessageSent(m *raft.Message) {
 	if n != nil {

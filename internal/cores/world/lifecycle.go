@@ -60,6 +60,11 @@ func (n *node) crashFor(down time.Duration) {
 
 func (n *node) start() { n.call(callStart, 0, disk.Completion{}) }
 
+// selfChecking is a core from server.Drive. Its driver sees mistakes that do not reach the watchers.
+type selfChecking interface {
+	ReportMistakes(report func(signature, text string))
+}
+
 // startProcess starts the server's process.
 func (n *node) startProcess() {
 	w := n.world
@@ -78,7 +83,7 @@ func (n *node) startProcess() {
 		core, err := newCore(c, now, initial)
 		n.core = core
 		if driven, ok := core.(selfChecking); ok {
-			driven.ReportMistakes(n.reportMistake)
+			driven.ReportMistakes(n.watch.DriverReported)
 		}
 		return core, err
 	}

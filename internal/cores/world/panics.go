@@ -48,17 +48,6 @@ func (w *World) reportMalformed(from, to sim.ProcID, problem error) {
 		fmt.Sprintf("%s cannot decode a message of %s: %v", w.stage.Vocabulary.AppendProc(nil, to), w.stage.Vocabulary.AppendProc(nil, from), problem))
 }
 
-// selfChecking is a core from server.Drive. Its driver sees mistakes that do not reach the watchers.
-type selfChecking interface {
-	ReportMistakes(report func(signature, text string))
-}
-
-// reportMistake records such a mistake. The server goes on.
-func (n *node) reportMistake(signature, text string) {
-	rule, _ := checker.RuleOf(signature)
-	n.world.stage.AddFinding(rule.Property, rule.Name, n.id, text)
-}
-
 // panicRule derives the name of a rule from the text of a panic. It leaves out words with digits,
 // so the name contains the broken invariant and not the values.
 func panicRule(text string) string {
