@@ -1,12 +1,11 @@
 package cluster
 
 import (
-	"slices"
-
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/machinecopy"
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/requests"
+	"raftsim/sim"
 )
 
 // copyServers returns the state of each server. It does not change the run.
@@ -42,8 +41,8 @@ func (n *node) noteListener() func(topic, status int, text string) int {
 	var server string
 	return func(topic, status int, text string) int {
 		switch topic := requests.Topic(topic); {
-		case topic == requests.TopicStops:
-			return n.world.countStops()
+		case topic == requests.TopicCuts:
+			return n.cuts
 		case topic == requests.TopicVersion && sendsVersions:
 			n.world.workload.Positions.TakeVersion(n.Proc, text)
 		case machinecopy.Of(events) == nil || !runsWorkload:
@@ -57,22 +56,10 @@ func (n *node) noteListener() func(topic, status int, text string) int {
 	}
 }
 
-// countStops returns a number that changes whenever a process of a server is killed or ends. A server that has got SIGTERM may
-// close its connections at any time before its end, so meanwhile each call changes it.
-func (w *world) countStops() int {
-	if slices.ContainsFunc(w.servers(), func(n *node) bool { return n.up() && n.life.stopping }) {
-		w.stops++
-	}
-	return w.stops
-}
-
-// countChildStops adds the children of a server that do not end in the usual way.
-func (w *world) countChildStops(c *native.Config) {
-	judge := c.ChildEnds
-	c.ChildEnds = func(child *native.Process) {
-		if child.Exit() != (native.Exit{}) {
-			w.stops++
-		}
-		judge(child)
+// closes counts the connections that a server may have cut in the middle of a response, at the machine of their other end. After
+// SIGTERM, a server may close them long before it ends.
+func (n *node) closes(to sim.ProcID, byEnd bool) {
+	if to != 0 && (byEnd || n.up() && n.life.stopping) {
+		n.world.node(to).cuts++
 	}
 }

@@ -55,7 +55,7 @@ func (c *bulkClient) run() error {
 		return err
 	}
 	c.open = map[string]*keptConnection{}
-	c.countStops = stopsInSimulator
+	c.countCuts = cutsInSimulator
 	out, in := json.NewEncoder(device), json.NewDecoder(device)
 	for last := (report{Is: "run"}); ; {
 		var r reply
@@ -112,7 +112,7 @@ func (c *bulkClient) askAgain(r Request, op operation, deadline time.Time) repor
 
 func (c *bulkClient) exchangeAgain(r Request, op operation, deadline time.Time) (answer, error) {
 	const longestRest = 200 * time.Millisecond // the server may have restarted since
-	server, hasStopped := c.server(op.Server), c.watchStops()
+	server, mayBeCut := c.server(op.Server), c.watchCuts()
 	host, kept := net.JoinHostPort(server.Address, server.Port), c.open[op.Server]
 	if kept == nil || time.Since(kept.usedAt) > longestRest {
 		c.hangUp(op.Server)
@@ -132,7 +132,7 @@ func (c *bulkClient) exchangeAgain(r Request, op operation, deadline time.Time) 
 	if err := cmp.Or(kept.SetDeadline(deadline), request.Write(kept)); err != nil {
 		return answer{}, err
 	}
-	response, err := readResponse(kept.in, request, hasStopped)
+	response, err := readResponse(kept.in, request, mayBeCut)
 	if err != nil {
 		return answer{}, err
 	}

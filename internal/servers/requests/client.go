@@ -45,7 +45,7 @@ type client struct {
 	casCreates    bool        // a cas that expects no value has succeeded
 	reportsWhole  bool        // see reportWhole
 	isSimulated   bool        // it can send notes
-	countStops    func() int  // see TopicStops; nil outside of the simulator
+	countCuts     func() int  // see TopicCuts; nil outside of the simulator
 	caller        Caller
 	versions      map[string]string // by value
 	readsVersions bool              // an answer to a read has had the field of the key version
@@ -246,7 +246,7 @@ func (c *client) exchange(r Request, op operation, at target, deadline time.Time
 	if op.stream != nil {
 		request.Header.Del("Accept-Encoding") // a server that compresses may hold events back
 	}
-	response, err := send(connection, request, c.watchStops())
+	response, err := send(connection, request, c.watchCuts())
 	switch {
 	case err != nil:
 	case op.stream != nil && response.StatusCode < http.StatusMultipleChoices:

@@ -12,39 +12,39 @@ import (
 
 var errMayBeCut = errors.New("a server has stopped during a response without a Content-Length, so that may be cut off")
 
-// stopWatch reports whether a server has stopped since the watch was made.
-type stopWatch func() bool
+// cutWatch reports whether the stop of a server has closed a connection of this client since the watch was made.
+type cutWatch func() bool
 
-func (c *client) watchStops() stopWatch {
-	if c.countStops == nil {
+func (c *client) watchCuts() cutWatch {
+	if c.countCuts == nil {
 		return func() bool { return false }
 	}
-	before := c.countStops()
-	return func() bool { return c.countStops() != before }
+	before := c.countCuts()
+	return func() bool { return c.countCuts() != before }
 }
 
-func stopsInSimulator() int { return note(TopicStops, 0, "") }
+func cutsInSimulator() int { return note(TopicCuts, 0, "") }
 
 // readResponse returns the final response to a request. Its body gives an error in place of an end that may be a cut.
-func readResponse(in *bufio.Reader, request *http.Request, hasStopped stopWatch) (*http.Response, error) {
+func readResponse(in *bufio.Reader, request *http.Request, mayBeCut cutWatch) (*http.Response, error) {
 	response, err := http.ReadResponse(in, request)
 	for err == nil && response.StatusCode < http.StatusOK {
 		response, err = http.ReadResponse(in, request)
 	}
 	if err == nil && response.ContentLength < 0 && response.TransferEncoding == nil && response.Body != http.NoBody {
-		response.Body = unframedBody{response.Body, hasStopped}
+		response.Body = unframedBody{response.Body, mayBeCut}
 	}
 	return response, err
 }
 
 type unframedBody struct {
 	io.ReadCloser
-	hasStopped stopWatch
+	mayBeCut cutWatch
 }
 
 func (b unframedBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
-	if err == io.EOF && b.hasStopped() {
+	if err == io.EOF && b.mayBeCut() {
 		err = errMayBeCut
 	}
 	return n, err

@@ -9,13 +9,13 @@ import (
 
 func TestNoCutResponseIsAValue(t *testing.T) {
 	request := &http.Request{Method: http.MethodGet}
-	read := func(text string, hasStopped bool) (string, error) {
+	read := func(text string, mayBeCut bool) (string, error) {
 		in := bufio.NewReader(strings.NewReader(text))
 		if !strings.HasPrefix(text, "H") {
 			a, err := readRedis(in)
 			return a.text, err
 		}
-		response, err := readResponse(in, request, func() bool { return hasStopped })
+		response, err := readResponse(in, request, func() bool { return mayBeCut })
 		if err != nil {
 			return "", err
 		}

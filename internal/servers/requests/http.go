@@ -90,9 +90,9 @@ func inJSON(text string) string {
 }
 
 // send returns the response to a request, without reading its body.
-func send(c net.Conn, request *http.Request, hasStopped stopWatch) (*http.Response, error) {
+func send(c net.Conn, request *http.Request, mayBeCut cutWatch) (*http.Response, error) {
 	sendErr := request.Write(c) // a server may answer before it has read all
-	response, err := readResponse(bufio.NewReader(c), request, hasStopped)
+	response, err := readResponse(bufio.NewReader(c), request, mayBeCut)
 	if err != nil {
 		return nil, errors.Join(sendErr, err)
 	}

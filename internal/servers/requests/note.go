@@ -8,7 +8,7 @@ const (
 	TopicVersion   Topic = iota // a value, a space, and its version
 	TopicResponder              // the server of the next response
 	TopicResponse               // its number is the status
-	TopicStops                  // the reply is a number that changes when a server stops
+	TopicCuts                   // the reply is the number of connections with this machine that the stop of a server has closed
 )
 
 // Wanted is the reply to a note whose like the simulator wants again.

@@ -29,7 +29,7 @@ type reply struct {
 
 // Run carries out the operations that the simulator chooses. In the simulator it does not return. caller is nil without gRPC.
 func Run(caller Caller) error {
-	c := client{caller: caller, isSimulated: true, countStops: stopsInSimulator}
+	c := client{caller: caller, isSimulated: true, countCuts: cutsInSimulator}
 	text, err := os.ReadFile(TablePath)
 	if err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/cores/world"
+	"raftsim/internal/crash/panicstack"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
@@ -82,11 +83,10 @@ func (e *HangError) Result() *scenarios.Result {
 // slowest runs take a few seconds.
 const DefaultHang = time.Minute
 
-// goroutineName returns the name of the calling goroutine in stack traces: "goroutine 35 ".
+// goroutineName returns the name of the calling goroutine in stack traces: "35".
 func goroutineName() string {
-	head := make([]byte, 64)
-	name, _, _ := strings.Cut(string(head[:runtime.Stack(head, false)]), "[")
-	return name
+	head, _, _ := panicstack.CutHead(string(debug.Stack()))
+	return fmt.Sprint(head.ID)
 }
 
 // placeOf returns the function that a goroutine is running, or "" if the goroutine has ended. It also returns "" for real
@@ -95,8 +95,8 @@ func placeOf(goroutine string) string {
 	stacks := make([]byte, 1<<20)
 	stacks = stacks[:runtime.Stack(stacks, true)]
 	for one := range strings.SplitSeq(string(stacks), "\n\n") {
-		if strings.HasPrefix(one, goroutine+"[") && !ofProcesses.MatchString(one) {
-			return world.Frames(strings.Split(one, "\n")[1:])
+		if head, frames, _ := panicstack.CutHead(one); fmt.Sprint(head.ID) == goroutine && !ofProcesses.MatchString(one) {
+			return world.Frames(strings.Split(frames, "\n"))
 		}
 	}
 	return ""

@@ -133,10 +133,10 @@ func (g *goroutines) place() string {
 
 // runningFirst returns a traceback from the goroutine on that ran. At a limit, the runtime may write others before it.
 func runningFirst(stacks string) string {
-	for rest := stacks; rest != ""; _, rest, _ = strings.Cut(rest, "\n") {
-		if head, _, _ := panicstack.CutHead(rest); head.IsRunning() {
-			return rest
-		}
+	stacks = panicstack.WithoutLabels(stacks)
+	at := strings.Index(stacks, " [running") // also in the form of dump.GroupStacks
+	if at < 0 {
+		return stacks
 	}
-	return stacks
+	return stacks[strings.LastIndexByte(stacks[:at], '\n')+1:]
 }

@@ -21,6 +21,8 @@ type Config struct {
 	Timer uint8
 	// Sent is called at the end of each write to another machine. It may end the process. It may be nil.
 	Sent func(to sim.ProcID)
+	// Closes is called when a process closes an open connection of TCP. byEnd is Stack.IsOwnerEnding. It may be nil.
+	Closes func(to sim.ProcID, byEnd bool)
 	// Dials is called at the start of each connection of TCP, with 0 for an address without a machine. It may be nil.
 	Dials   func(to sim.ProcID)
 	Limited linux.LimitationListener
@@ -41,6 +43,8 @@ type Stack struct {
 	MostTimeWaits int
 	// BytesSent counts what all processes have written to TCP and UDP.
 	BytesSent uint64
+	// IsOwnerEnding is set while the kernel closes the sockets of a process that may not have finished its work.
+	IsOwnerEnding bool
 
 	config Config
 	off    bool

@@ -252,6 +252,9 @@ func (t *tcp) close() {
 	case t.received.size() > 0, t.on(optionLinger) && !t.on(optionLingerSeconds):
 		t.abort(0)
 	default:
+		if s := t.stack; s.config.Closes != nil && !t.ending {
+			s.config.Closes(s.locate(t.peer.Addr()), s.IsOwnerEnding)
+		}
 		t.shut(true, true)
 		t.ending, t.heardAt = true, t.stack.now()
 		t.push()
