@@ -23,6 +23,9 @@ type shaper interface {
 	Conclude(*contract.Outcome)
 }
 
+// timer is a RunObserver that measures what runs and their trials cost.
+type timer interface{ Start() contract.Stopwatch }
+
 // Observed returns a catalogue with the same scenarios, whose runs have o as their only observer.
 func (c *Catalogue) Observed(o RunObserver) *Catalogue {
 	observed := *c

@@ -50,7 +50,7 @@ func Defaults() Options {
 		Network: Network{Delay: time.Millisecond, Spread: 2 * time.Millisecond, RoundTrips: noSites, LateShape: network.Exponential, LostKinds: allKinds, DoubledKinds: allKinds, LateKinds: allKinds, QueuePolicy: network.PolicyNames()[network.PolicyFIFO]},
 		Disk:    Disk{SyncLatency: time.Millisecond, SectorSize: 512, FullBytes: 4096, FullMin: 100 * time.Millisecond, FullMax: time.Second},
 		Run: RunLimits{
-			Window: 3 * time.Second, LivenessTimeouts: 20, MaxSteps: 2_000_000, MaxInstantSteps: 100_000, SearchSteps: 30_000, DecodeDisks: true,
+			Window: 3 * time.Second, LivenessTimeouts: 20, MaxSteps: 2_000_000, MaxInstantSteps: 100_000, SearchSteps: 30_000, DecodeDisks: true, SteerPast: []string{},
 		},
 	}
 }

@@ -41,7 +41,7 @@ func (c *Case) config() contract.Config {
 		Full:   contract.DiskFull{Chance: o.Disk.Full, Bytes: o.Disk.FullBytes, Min: o.Disk.FullMin, Max: o.Disk.FullMax},
 		Faults: o.Faults,
 		Window: o.Run.Window, Liveness: liveness, EarlyEnd: o.Run.EarlyEnd, Absent: o.Run.Absent,
-		FixedClock: o.Run.FixedClock, OuterGodebug: o.Run.OuterGodebug,
+		FixedClock: o.Run.FixedClock, OuterGodebug: o.Run.OuterGodebug, SteerPast: o.Run.SteerPast,
 		Noisy: c.Base.Noisy, Seed: c.Base.Seed, Masks: c.Masks, Overrides: c.Overrides,
 		Bounds: sim.Bounds{Steps: o.Run.MaxSteps, InstantSteps: o.Run.MaxInstantSteps},
 		Budget: o.Run.SearchSteps,

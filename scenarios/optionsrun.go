@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/check/names"
 )
 
 // RunLimits has the lengths and limits of a run.
@@ -19,6 +20,7 @@ type RunLimits struct {
 	DecodeDisks      bool          `toml:"decode_disks" doc:"checkers decode the bytes on disk to decide what is durable"`
 	FixedClock       bool          `toml:"fixed_clock" doc:"the wall clocks of real servers begin at the same nanosecond in each run"`
 	OuterGodebug     bool          `toml:"outer_godebug" doc:"the release of a real server gets the GODEBUG defaults of the module that builds it, and not its own"`
+	SteerPast        []string      `toml:"steer_past" doc:"findings of real servers whose causes the run does without, such as a missing sync; a campaign takes them from its known list"`
 	Runtime          int           `toml:"runtime" doc:"the version of raftsim's changes to Go's runtime with which the case was found: 1 or 2; 0 means 1"`
 	Revision         int           `toml:"revision" doc:"a version in older seed files; with 0, they imply outer_godebug"`
 	Behaviour        int           `toml:"behaviour" doc:"the version of the search that has chosen a case of real servers or Go tests; in a seed file it implies runtime and revision"`
@@ -40,6 +42,11 @@ func (o *Options) validateRun() error {
 		return bad("run.max_steps", "max_steps and max_instant_steps must be 1 to 2^62")
 	case r.SearchSteps > stepsMax:
 		return bad("run.search_steps", "must be 0 to 2^62")
+	}
+	for _, e := range names.SteeredPast(r.SteerPast) {
+		if !names.CanSteerPast(e.Finding) {
+			return bad("run.steer_past", "%q: must name a missing sync, a race, a failure with a wrong clock, or a hang after SIGTERM", e.Finding)
+		}
 	}
 	if err := r.checkVersions(); err != nil {
 		return err

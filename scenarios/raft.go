@@ -25,7 +25,7 @@ func (raftProtocol) Describe() Description {
 // Take implements Protocol. Raft uses all options but those of real programs.
 func (raftProtocol) Take(o *Options) {
 	r := o.Run
-	*o = Options{Run: RunLimits{Runtime: r.Runtime, Revision: r.Revision, Behaviour: r.Behaviour, FixedClock: r.FixedClock, OuterGodebug: r.OuterGodebug}}
+	*o = Options{Run: RunLimits{Runtime: r.Runtime, Revision: r.Revision, Behaviour: r.Behaviour, FixedClock: r.FixedClock, OuterGodebug: r.OuterGodebug, SteerPast: r.SteerPast}}
 }
 
 // NewVocabulary implements Protocol.

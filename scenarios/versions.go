@@ -73,6 +73,7 @@ func (c *Case) withVersions(keys []string) []string {
 	addIf(r.Revision != implied.Revision, "run.revision")
 	addIf(r.FixedClock != own.FixedClock(), "run.fixed_clock")
 	addIf(r.OuterGodebug != own.OuterGodebug(), "run.outer_godebug")
+	addIf(len(r.SteerPast) > 0, "run.steer_past")
 	return keys
 }
 

@@ -125,14 +125,15 @@ func (t *track) rateIn(runs ratedRuns) rate {
 		t.rates = map[ratedRuns]rate{}
 	}
 	if _, isKnown := t.rates[runs]; !isKnown {
-		t.rates[runs] = runs.rateOf(t.Identity, t.Entry)
+		t.rates[runs] = runs.rateOf(&t.Finding)
 	}
 	return t.rates[runs]
 }
 
 // rateOf leaves out the runs that another finding has ended, so the fix of that one does not look like growth. A plan that has
 // neither the finding nor its entry may be older than the known bug, and gets no rate.
-func (r ratedRuns) rateOf(identity string, entry *Entry) rate {
+func (r ratedRuns) rateOf(f *Finding) rate {
+	identity, entry := f.Identity, f.Entry
 	var listed, unlisted uint64
 	for _, s := range r.plan.Tally.Sightings {
 		switch {
@@ -143,7 +144,7 @@ func (r ratedRuns) rateOf(identity string, entry *Entry) rate {
 			listed = plus(listed, s.Runs)
 		}
 	}
-	runs := r.plan.Tally.Scenarios[r.scenario]
+	runs := r.plan.Tally.RunsFor(f, r.scenario)
 	whole := runs.Passed - min(runs.CutShort, runs.Passed)
 	if CutsShort(identity) {
 		whole = plus(whole, listed)

@@ -17,6 +17,9 @@ func TestAKnownFindingThatGrowsIsNews(t *testing.T) {
 			}
 		}
 	}
+	withSteeredRuns := func(c *Checkpoint) {
+		c.Tally.Scenarios["calm"], c.Tally.Steered = Runs{Passed: 600}, map[string]Runs{Pair("calm", cause): {Passed: 540}}
+	}
 	type night struct {
 		hits   uint64
 		change change
@@ -44,6 +47,8 @@ func TestAKnownFindingThatGrowsIsNews(t *testing.T) {
 		"other options":             {symptom, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Plan.Set = []string{"a=b"} }}}, false},
 		"more faults":               {symptom, []night{{hits: 4}, {56, func(c *Checkpoint) { c.Plan.Scopes = map[string]Scope{"calm": {"fault kill": 1}} }}}, false},
 		"the fix of a known crash":  {symptom, []night{{4, cut(55)}, {hits: 50}}, false},
+		"beside steered runs":       {cause, []night{{hits: 4}, {40, withSteeredRuns}}, true},
+		"after steered runs":        {cause, []night{{30, withSteeredRuns}, {hits: 30}}, false},
 		"a second path of one call": {cause, []night{{4, withCallers}, {56, withCallers}}, true},
 	} {
 		s := newStore(t)

@@ -275,9 +275,9 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	}
 	for _, p := range c.plans {
 		if t.isIn(p.Build) {
-			p.addRuns(t.runs)
+			p.addRuns(&t.Finding, t.runs)
 		} else {
-			p.addRuns(t.since) // this build may have the fix
+			p.addRuns(&t.Finding, t.since) // this build may have the fix
 		}
 	}
 	t.measure(t.clean)
@@ -309,27 +309,27 @@ func (t *track) noteLimits(c *contents) {
 	}
 }
 
-func (p *PlanResult) addRuns(to map[place]uint64) {
-	for scenario, r := range p.Tally.Scenarios {
+func (p *PlanResult) addRuns(f *Finding, to map[place]uint64) {
+	for scenario := range p.Tally.Scenarios {
 		at := placeOf(scenario, p.Set, p.Build)
-		to[at] = plus(to[at], r.Judged())
+		to[at] = plus(to[at], p.Tally.RunsFor(f, scenario).Judged())
 	}
 }
 
-// clean returns the number of passed runs that could have shown a finding of a rule: no known finding has
-// cut them short, and none has that rule. Where the tally cannot tell, each sighting counts as a run of its own.
-func (p *PlanResult) clean(scenario, rule string) uint64 {
+// clean returns the number of passed runs that could have shown a finding: no known finding has
+// cut them short, and none has its rule. Where the tally cannot tell, each sighting counts as a run of its own.
+func (p *PlanResult) clean(f *Finding, scenario string) uint64 {
 	var cutShort, sameRule uint64
 	for _, s := range p.Tally.Sightings {
 		switch its, _, _ := strings.Cut(s.Identity, ": "); {
 		case s.Known == "" || s.Scenario != scenario:
 		case CutsShort(s.Identity):
 			cutShort = plus(cutShort, s.Runs)
-		case its == rule:
+		case its == f.Rule:
 			sameRule = plus(sameRule, s.Runs)
 		}
 	}
-	r := p.Tally.Scenarios[scenario]
+	r := p.Tally.RunsFor(f, scenario)
 	whole := r.Passed - min(cmp.Or(r.CutShort, cutShort), r.Passed)
 	return whole - min(sameRule, whole)
 }
@@ -355,19 +355,19 @@ func (t *track) miss(c *contents) {
 		}
 		if t.isIn(p.Build) {
 			t.blame(p.Build) // an older night names no servers
-			p.addRuns(t.runs)
+			p.addRuns(&t.Finding, t.runs)
 			continue
 		}
 		other, t.UpgradedIn = p.Build, ""
 		t.otherSearch = t.otherSearch || p.Build.Search != t.search
-		p.addRuns(t.since)
+		p.addRuns(&t.Finding, t.since)
 		first, _, _ := strings.Cut(p.Seeds, "-")
 		for scenario := range p.Tally.Scenarios {
 			b := batch{placeOf(scenario, p.Set, p.Build), first}
 			if _, its := t.hits[b.place]; !its {
 				continue
 			}
-			clean, idle := t.withWork(p.clean(scenario, t.Rule), &p.Tally.Evidence)
+			clean, idle := t.withWork(p.clean(&t.Finding, scenario), &p.Tally.Evidence)
 			lacking := append(t.lackingIn(scenario, p.Scopes[scenario]), idle...)
 			without, tests := t.withoutTests(scenario, p.Tally.Scenarios[scenario].Judged(), p.Tally.Evidence.Passed)
 			if len(lacking) == 0 && clean > without {

@@ -65,6 +65,9 @@ func TestStatesOfFindings(t *testing.T) {
 	upgraded := func(hash string) change {
 		return func(c *Checkpoint) { c.Plan.Build.Programs, c.Plan.Build.Runtime = hash, 2 }
 	}
+	steeredPast := func(identity string) change {
+		return func(c *Checkpoint) { c.Tally.Steered = map[string]Runs{Pair("calm", identity): {Passed: 90}} }
+	}
 	withOverlay := func(c *Checkpoint) { c.Plan.Build.Overlay = 1 }
 	onARM := func(c *Checkpoint) { c.Plan.Build.Architecture = "arm64" }
 	withClient := is("new 0/46 exit 1", shows(bugA, 10), client("a"))
@@ -80,6 +83,9 @@ func TestStatesOfFindings(t *testing.T) {
 		"with another client it is only gone": {
 			withClient, is("not seen 9/46 exit 0", runs("calm", 9), client("b")), is("gone 109/46 exit 0", client("b")), is("gone 209/46 exit 0", client("b")),
 			is("gone 218/46 exit 0", runs("calm", 9), client("a")), is("fixed 109/46 exit 0", client("a")),
+		},
+		"runs that are steered past it are no fix": {
+			first, is("not seen 10/46 exit 0", steeredPast(bugA)), is("fixed 110/46 exit 0", steeredPast(bugB)),
 		},
 		"a newer runtime is no fix": {
 			first, is("not seen 0/184 exit 0", upgraded("a")), is("not seen 0/276 exit 0", upgraded("a")), is("not seen 100/276 exit 0", upgraded("b")),

@@ -38,6 +38,8 @@ type Tally struct {
 	Simulator string `json:"simulator,omitempty"`
 	// Together splits Also by the finding for which the runs count. Its keys come from [Pair].
 	Together map[string]uint64 `json:"together,omitempty"`
+	// Steered has the runs that were made without the cause of a listed finding. Its keys come from [Pair]: a scenario, and that finding.
+	Steered map[string]Runs `json:"steered,omitempty"`
 	// Setup has the violation of a failed run without faults before a campaign: by identity, the advice.
 	Setup map[string]string `json:"setup,omitempty"`
 	// Evidence says what runs of real servers or of Go tests have tested. Older checkpoints have none.
@@ -101,6 +103,7 @@ func (t *Tally) Add(other *Tally) {
 	t.Evidence.Add(&other.Evidence)
 	t.Control = evidence.Worse(t.Control, other.Control)
 	combine(&t.Scenarios, other.Scenarios, Runs.plus)
+	combine(&t.Steered, other.Steered, Runs.plus)
 	combine(&t.Counters, other.Counters, plus)
 	combine(&t.Asked, other.Asked, plus)
 	combine(&t.Exempt, other.Exempt, plus)

@@ -23,6 +23,8 @@ const (
 	deadlock   = "a deadlock in "
 	heldLock   = "a lock is held by "
 	leakedLock = "an unreleased lock, taken in "
+
+	endlessWait = "an endless wait in "
 )
 
 // HasCause reports whether a name says which code is wrong. Any other name has only a symptom, which another bug can share.
@@ -69,7 +71,7 @@ func EndlessWait(sites []LockSite) string {
 	for _, s := range sites {
 		functions = append(functions, s.Function)
 	}
-	return "an endless wait in " + sortedList(functions)
+	return endlessWait + sortedList(functions)
 }
 
 // RenameByLocks gives a standstill the mark of its locks. It is one finding, whichever request has first lacked a response.

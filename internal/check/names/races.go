@@ -13,6 +13,9 @@ import (
 // RuleRace begins the name of each such race. The violation itself keeps the rule of its symptom.
 const RuleRace = "RACE/held-goroutine"
 
+// Race returns the name of a race in a function.
+func Race(function string) string { return Listed(RuleRace + ": a race in " + function) }
+
 // IsRace reports whether a name is that of a race.
 func IsRace(name string) bool { return strings.HasPrefix(name, RuleRace+": ") }
 
@@ -25,7 +28,7 @@ func SetRace(v *checker.Violation, race checker.Race) {
 	v.Race = race
 	namesCode := v.Property == checker.Crash || v.Property == checker.Liveness && v.Mark != ""
 	if !namesCode {
-		v.Race.Identity = Listed(RuleRace + ": a race in " + race.Function)
+		v.Race.Identity = Race(race.Function)
 	}
 }
 

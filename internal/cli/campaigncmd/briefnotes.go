@@ -46,7 +46,7 @@ func knownFindings(s *campaign.Summary) (all []summary.Known) {
 		name := sim.Printable(h.Identity)
 		at := slices.IndexFunc(all, func(k summary.Known) bool { return k.Name == name })
 		if at < 0 {
-			at, all = len(all), append(all, summary.Known{Name: name, Tried: s.Runs})
+			at, all = len(all), append(all, summary.Known{Name: name, Tried: s.Runs - s.Known[h.Entry].Steered})
 		}
 		all[at].Runs += h.Count
 	}

@@ -2,6 +2,7 @@ package campaigncmd
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -52,7 +53,8 @@ type campaignFlags struct {
 	source subject.Campaign // zero for the command campaign
 	config campaign.Config
 	share  sim.Ratio
-	typed  string // the flag that gives the seeds: "seeds", "seed", or "" for none
+	begun  time.Time // --time counts from here
+	typed  string    // the flag that gives the seeds: "seeds", "seed", or "" for none
 	// With pages: the page of each finding, by the name of its seed file.
 	written map[string]string
 	older   []os.DirEntry     // in --out, before the campaign
@@ -123,7 +125,7 @@ did not end.`,
 	flags.StringVar(&f.seeds, "seeds", "1-100", "`range` of seeds: A-B, A- (from A on), one seed, or random; 1- with --time")
 	usage.AddSeedNames(cmd, "seeds")
 	flags.StringVar(&f.shard, "shard", "", "run only part `I/N` of the seeds, like 2/3; together, the parts 1/N to N/N make all runs")
-	flags.DurationVar(&f.time, "time", 0, "start no new runs after this long (at least one is made); without a last seed, scenarios that find more bugs get more runs")
+	flags.DurationVar(&f.time, "time", 0, "search for this long, and end within a tenth more (at least one run is made); without a last seed, scenarios that find more bugs get more runs")
 	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs and builds; 0 for one per core")
 	flags.StringVar(&f.out, "out", "simrun-out", "`folder` for seed files; created with the first file")
 	flags.StringArrayVar(&f.ignore, "ignore", nil, "do not count violations of these `rules` or properties, like LIVE/no-leader,BOUND; may be repeated")
@@ -132,7 +134,7 @@ did not end.`,
 	flags.StringSliceVar(&f.stopAt, "stop-at", nil, "end the campaign at the first run that breaks one of these `properties` or rules, like ES,LIN/not-linearizable (see list --rules); \"violation\" stands for all rules")
 	flags.StringArrayVar(&f.set, "set", nil, "change an option in every run, `KEY=VALUE`; may be repeated; seeds whose other options contradict it are left out")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run that takes longer, and go on (exit code 70); 0 for no limit")
-	flags.DurationVar(&f.shrink, "shrink", 10*time.Second, "search this long for a smaller case of each finding; 0 for no search; without this flag, real servers get 100 runs for each, within a fifth of --time")
+	flags.DurationVar(&f.shrink, "shrink", 10*time.Second, "search this long for a smaller case of each finding; 0 for no search; without this flag, real servers get 100 runs for each, as far as --time permits")
 	usage.AddExperiments(cmd, &f.experiments)
 	flags.BoolVar(&f.pages, "pages", false, "also write the page of view for each finding (5 MB each)")
 	flags.BoolVar(&f.requireControl, "require-control", false, "for real servers: exit with 3 unless the self-check detects its deliberate data loss")
@@ -232,6 +234,7 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 		done()
 	}
 	f.older, _ = os.ReadDir(f.out) // it need not exist
+	f.begun = time.Now()
 	f.setup = a.checkSetup(ctx, f, show)
 	f.control = a.runControl(ctx, f)
 	if f.store.dir != "" {
@@ -240,6 +243,8 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 			return err
 		}
 		defer f.night.Close()
+	} else if f.time > 0 { // a night does that itself
+		f.config.Time = max(f.time-time.Since(f.begun), time.Nanosecond)
 	}
 	defer tuneCollector()()
 	s, failed := campaign.Do(ctx, f.config)
@@ -352,6 +357,7 @@ func (a *app) checkCampaign(names []string, f *campaignFlags) (err error) {
 		Experiments: f.experiments, PutLast: f.source.PutLast, Tests: f.source.Tests, Build: f.source.Build, BuildRest: f.source.BuildRest,
 		NoSecondRun: a.Subject().Omitted.Checks,
 	}
+	f.config.Catalogue = known.Supervising(context.Background(), f.config.Catalogue, further.All) // for the replays of a night
 	if a.Subject().Omitted.SeedFiles {
 		f.config.Out = ""
 	}

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
+	"time"
 
 	"raftsim/internal/cli/layout"
 	"raftsim/internal/cli/runtext"
@@ -47,17 +47,28 @@ func (a *app) workLeft(k campaign.Kept) campaign.Command {
 	return campaign.Command{What: "not confirmed or shrunk", Line: a.GoOnShrinking(k.File).Line}
 }
 
-// writePurposes counts the runs of real servers by their purpose.
-func writePurposes(w io.Writer, runs campaign.RunCounts) {
-	var parts []string
-	for p, n := range runs {
-		if n > 0 {
-			parts = append(parts, fmt.Sprintf("%v %d", campaign.Purpose(p), n))
+// writePurposes says what the runs of each purpose have cost.
+func writePurposes(w io.Writer, costs campaign.Costs) {
+	var all time.Duration
+	for _, c := range costs {
+		all += c.CPU
+	}
+	fmt.Fprintln(w, "  runs and CPU time by purpose:")
+	for p, c := range costs {
+		if c != (campaign.Cost{}) {
+			fmt.Fprintf(w, "    %-20v %8d %9.2fs %3.0f %%\n", campaign.Purpose(p), c.Runs, c.CPU.Seconds(), 100*float64(c.CPU)/float64(max(all, 1)))
 		}
 	}
-	if len(parts) > 0 {
-		layout.Wrap(w, "  ", "    ", "runs by purpose: "+strings.Join(parts, ", "))
+}
+
+// writeUntried tells of the runs that have a symptom of a finding, and got no trial.
+func (a *app) writeUntried(w io.Writer, u campaign.Finding, set []string) {
+	if u.Count == 0 {
+		return
 	}
+	layout.Item(w, "not tried: ", layout.Counted(u.Count, "further run")+" with a symptom of this finding, which may have another cause")
+	first := a.Hints(u.Scenario).Seed(u.Scenario, u.Seed, u.Options(set))[0]
+	fmt.Fprint(w, layout.CommandLines(campaign.Command{What: "try one", Line: first.Line}))
 }
 
 // writeUntriedAdditions is for a finding that has got no second run. That would have told whether it needs what raftsim adds to the

@@ -51,8 +51,9 @@ func (a *app) findingDetails(s *campaign.Summary, e entry, f *campaignFlags) str
 		w.WriteString(summary.Items(summary.Brief(v)))
 	}
 	if v.Parts.IsCutShort {
-		runtext.Unfinished(w, e.Result, f.config.Known.LimitFor(e.Scenario, e.Result, f.experiments), a.commands(e.Kept, f.set))
+		runtext.Unfinished(w, e.Result, f.config.Known.LimitFor(e.Scenario, f.experiments), a.commands(e.Kept, f.set))
 	}
+	a.writeUntried(w, s.UntriedLike(e.Identity), f.set)
 	if !isTest && len(s.Scenarios) > 1 {
 		for _, place := range a.places(s, e.Identity, f.set) {
 			layout.Item(w, "", place.Words())

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/names"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/document"
 	"raftsim/internal/cli/layout"
@@ -101,9 +102,10 @@ func (a *app) writeUnshrunk(w io.Writer, k campaign.Kept, f *campaignFlags) {
 func (f *campaignFlags) searchLimit(k campaign.Kept) string {
 	switch {
 	case k.Diagnosis.Class != 0: // searches may have shared their time
+	case f.time > 0: // so may all work on findings
 	case !f.config.CountsRuns(k.Scenario):
 		return "in " + f.shrink.String()
-	case f.time == 0 && f.hang > 0:
+	case f.hang > 0:
 		return fmt.Sprintf("before a run of the search took longer than %v (--hang)", f.hang)
 	}
 	return "in the time that was left"
@@ -127,7 +129,7 @@ func problems(err error) (all []string) {
 func (a *app) commands(k campaign.Kept, set []string) []campaign.Command {
 	h := a.Hints(k.Scenario)
 	if k.File == "" {
-		return h.Seed(k.Scenario, k.Seed, set)
+		return h.Seed(k.Scenario, k.Seed, k.Options(set))
 	}
 	commands := h.Finding(k.File, k.Small)
 	if k.Unconfirmed {
@@ -156,7 +158,7 @@ func (a *app) places(s *campaign.Summary, identity string, set []string) (all []
 		if f.Identity == identity {
 			all = append(all, document.PlaceReport{
 				Scenario: f.Scenario, Runs: f.Count, Tried: s.RunsOf(f.Scenario), Seed: scenarios.FormatSeed(f.Seed),
-				Commands: a.Hints(f.Scenario).Seed(f.Scenario, f.Seed, set),
+				Commands: a.Hints(f.Scenario).Seed(f.Scenario, f.Seed, f.Options(set)),
 			})
 		}
 	}
@@ -193,7 +195,7 @@ func (a *app) findingReport(k campaign.Kept, set []string) document.FindingRepor
 
 // announceFailing implements campaign.Config.Failing.
 func (a *app) announceFailing(k campaign.Kept, f *campaignFlags, show *progress.Line) {
-	run, isOpen := k.Scenario+" seed "+scenarios.FormatSeed(k.Seed), runtext.MayBeKnown(f.config.Known, k.Scenario, k.Result)
+	run, isOpen := k.Scenario+" seed "+scenarios.FormatSeed(k.Seed), f.config.Known.MayCover(k.Scenario, k.Result, names.Lines(k.Steering))
 	text := runtext.FailingLine(run, k.Identity, k.File, isOpen)
 	switch {
 	case !isOpen:

@@ -28,7 +28,7 @@ func (a *app) nextCommand(s *campaign.Summary, f *campaignFlags) string {
 		return a.Again(budget, "--seeds random --time "+f.time.String())
 	case s.Unfinished.Count > 0 && a.Subject().Reporter == nil:
 		first := s.Unfinished.First
-		return a.Hints(first.Scenario).Seed(first.Scenario, first.Seed, f.set)[0].Line + " --story"
+		return a.Hints(first.Scenario).Seed(first.Scenario, first.Seed, first.Options(f.set))[0].Line + " --story"
 	}
 	return ""
 }

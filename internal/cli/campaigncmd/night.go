@@ -75,7 +75,7 @@ func (a *app) openNight(ctx context.Context, f *campaignFlags, pages *showcmd.Pa
 		return nil, fmt.Errorf("--out %s: must be outside of the store %s, which has its own copies of the seed files", f.out, f.store.dir)
 	}
 	o := night.Options{
-		Dir: f.store.dir, Night: f.store.night, Now: time.Now(), Build: f.store.build, Every: f.store.every,
+		Dir: f.store.dir, Night: f.store.night, Now: time.Now(), Begun: f.begun, Build: f.store.build, Every: f.store.every,
 		Random: strings.EqualFold(f.seeds, campaign.RandomSeed), Inconclusive: f.share, Similar: usage.SimilarRuns, Hints: a.PortableHints,
 		Tested: a.Tested(f.config.Scenarios...), Control: f.control, Renames: f.renames,
 	}

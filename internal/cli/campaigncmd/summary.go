@@ -285,7 +285,7 @@ func (a *app) campaignReport(s *campaign.Summary, silent silentFaults, f *campai
 		report.Page = f.written[report.File]
 		report.Scenarios = a.places(s, finding.Identity, f.set)
 		report.Also = document.CountedFindings(s.Besides(finding.Identity))
-		report.Further = furtherCases(s, finding)
+		report.Further, report.Untried = furtherCases(s, finding), s.UntriedLike(finding.Identity).Count
 		c.Findings = append(c.Findings, report)
 	}
 	for _, e := range s.Failures {
@@ -293,7 +293,7 @@ func (a *app) campaignReport(s *campaign.Summary, silent silentFaults, f *campai
 	}
 	for i, u := range s.Known {
 		c.Known = append(c.Known, document.KnownReport{
-			Rule: u.Rule, Scenario: u.Scenario, Detail: u.Detail, With: u.With, Reason: u.Reason, Place: u.Place, Runs: u.Runs, Tried: u.Tried, Expired: u.Expired,
+			Rule: u.Rule, Scenario: u.Scenario, Detail: u.Detail, With: u.With, Reason: u.Reason, Place: u.Place, Runs: u.Runs, Tried: u.Tried, Steered: u.Steered, Expired: u.Expired,
 			Finding: u.Finding, Broad: knowntext.IsBroad(u, s.HiddenBy(i)), ReplaceWith: strings.Join(knowntext.ExactEntries(s, i), "\n"),
 		})
 		for _, f := range document.CountedFindings(s.HiddenBy(i)) {

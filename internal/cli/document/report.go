@@ -265,6 +265,7 @@ type FindingReport struct {
 	Cause  string `json:"cause,omitempty"` // the same for findings that one line has failed
 
 	Further []FurtherCase `json:"further_cases,omitempty"` // later runs that may show other bugs
+	Untried uint64        `json:"untried_runs,omitempty"`  // further runs with one of its symptoms, which got no trial
 
 	Shrunk         *ShrinkReport `json:"shrunk,omitempty"`           // about the case in Small
 	ShrinkCutShort bool          `json:"shrink_cut_short,omitempty"` // the search for a smaller case did not finish
@@ -288,9 +289,10 @@ type KnownReport struct {
 	Detail   string `json:"detail,omitempty"` // text that the violation must contain
 	With     string `json:"with,omitempty"`   // known violation that the run must have, too
 	Reason   string `json:"reason"`
-	Place    string `json:"place"` // file and line, or the flag
-	Runs     uint64 `json:"runs"`  // in which the violation occurred
-	Tried    uint64 `json:"tried"` // runs of its scenarios, and with the violation of with
+	Place    string `json:"place"`             // file and line, or the flag
+	Runs     uint64 `json:"runs"`              // in which the violation occurred
+	Tried    uint64 `json:"tried"`             // runs of its scenarios, and with the violation of with
+	Steered  uint64 `json:"steered,omitempty"` // further runs, which were made without its cause
 	Expired  bool   `json:"expired"`
 	Finding  string `json:"finding,omitempty"` // the identity that the entry names
 	// Broad says that the entry hides findings which it does not name. ReplaceWith is a text in TOML with an entry for each.

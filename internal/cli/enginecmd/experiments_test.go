@@ -89,11 +89,11 @@ func TestFailureComesBeforeItsExperiment(t *testing.T) {
 			first = k.File
 		},
 	}))
-	goesOn := func(p campaign.Progress) bool {
-		return p.Runs == 0 && strings.HasPrefix(p.Doing, "mixed seed 3: looking for a missing sync, run ") && (p.Waiting > 0 || p.Violations > 1)
+	isExplaining := func(p campaign.Progress) bool {
+		return p.Runs == 0 && strings.HasPrefix(p.Doing, "mixed seed 3: looking for a missing sync, run ")
 	}
-	if !slices.ContainsFunc(seen, goesOn) {
-		t.Error("seed 4 has not run during the experiment with seed 3")
+	if !slices.ContainsFunc(seen, isExplaining) {
+		t.Error("the progress has not named the experiment with seed 3")
 	}
 	if k := s.Kept[0]; k.File != first || !names.IsMissingSync(must(campaign.Read(cat, first)).Expect.Cause) {
 		t.Errorf("the file %q of %s has not replaced %q", k.File, k.Identity, first)
@@ -161,6 +161,32 @@ func TestAnnouncedFilesStayUnlessKnown(t *testing.T) {
 	simrun(t, cli.ExitViolation, "replay --known known.toml "+file, "after a power loss\n"+file+": reproduced")
 	must(0, os.WriteFile(file, []byte(strings.ReplaceAll(textOf(file), "get missed a write", "another symptom")), 0o644))
 	interrupted(t, "replay --known known.toml "+file, "fails: ", open)
+}
+
+// forgets is a second bug with the symptom of the missing sync. It needs only a restart.
+const forgets = `package main
+
+import "os"
+
+func init() { os.Remove("/data/k0") }
+`
+
+func TestAListedSyncHidesNoBugWithItsSymptom(t *testing.T) {
+	enterMissingSync(t)
+	writeKnown(`finding = "DUR/missing-sync: the rename in main.put, called by main.serve"
+version = 4
+symptoms = ["a lost write"]
+callers = ["main.put < main.serve"]`)
+	const search = "--cluster . campaign mixed --seeds 3-4 --shrink 0 --known known.toml -v"
+	simrun(t, cli.ExitPass, search, "called by main.serve in 1 of 1 run", "steered past known.toml:1: 1 run", "deciding trials 1 ")
+	must(0, os.WriteFile("sim/server/forgets.go", []byte(forgets), 0o644))
+	simrun(t, cli.ExitViolation, search+" --experiments off --store store --time 1h", "2 violations")
+	simrun(t, cli.ExitViolation, "report store")
+	steered := must(filepath.Glob("simrun-out/*-4.seed"))
+	if len(steered) != 1 || !strings.Contains(textOf(steered[0]), "steer_past") {
+		t.Fatalf("the steered run has the files %q", steered)
+	}
+	simrun(t, cli.ExitViolation, "replay --experiments off "+steered[0], "reproduced", "the same run")
 }
 
 func TestAResumedNightHasOnlyTheCause(t *testing.T) {

@@ -17,6 +17,8 @@ import (
 	"raftsim/sim"
 )
 
+var errNoTime = errors.New("--time has left no time for the run that writes the log")
+
 // Found implements subject.Reporter.
 func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	p := r.packages[k.Scenario]
@@ -36,7 +38,10 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 		}
 		return
 	}
-	kept, err := p.Keep(k.Written.Case, k.Identity, strings.TrimSuffix(k.File, ".seed"), r.campaign.Hang)
+	kept, err := new(gotest.Kept), errNoTime
+	if !k.IsLate || v.Harm.Costly { // the first run has left the log of such a failure
+		kept, err = p.Keep(k.Written.Case, k.Identity, strings.TrimSuffix(k.File, ".seed"), r.campaign.Hang)
+	}
 	if r.IsBrief() {
 		r.details[k.Run] = r.timeoutAdvice("  ", v) + r.leftOutNote("  ", k) + r.logLines("  ", kept, err)
 		return
@@ -99,6 +104,8 @@ func (r *testReport) logLines(indent string, kept *gotest.Kept, err error) strin
 	text := indent + "log: " + kept.Log + "\n"
 	if errors.As(err, new(*sim.StoppedError)) {
 		text = r.prose(indent, "an interrupt or --hang has cut the log short")
+	} else if errors.Is(err, errNoTime) {
+		text = r.prose(indent, err.Error())
 	} else if err != nil {
 		text = r.prose(indent, fmt.Sprintf("the log and the files are not whole: %v", err))
 	}

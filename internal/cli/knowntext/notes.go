@@ -43,6 +43,9 @@ func Notes(s *campaign.Summary) (notes []string) {
 		default:
 			notes = append(notes, fmt.Sprintf("known, but did not occur in %s: %s (%s)", runs, name, why))
 		}
+		if u.Steered > 0 {
+			notes = append(notes, fmt.Sprintf("steered past %s: %s", u.Place, layout.Counted(u.Steered, "run")))
+		}
 		notes = append(notes, hiddenNotes(u, s.HiddenBy(i))...)
 	}
 	return notes

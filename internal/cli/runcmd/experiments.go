@@ -39,23 +39,24 @@ type singleRun struct {
 	work     *further.Work   // nil before that
 	release  func()
 	isHalted atomic.Bool // an interrupt is some time ago, so the runs stop in their middle
-	isOpen   bool        // see MayBeKnown
+	isOpen   bool        // see campaign.Known.MayCover
 }
 
 // supervise makes the runs of the command those of r, until end is called.
 func (a *app) supervise(r *singleRun, c *scenarios.Case) (end func()) {
 	r.app, r.main, r.ctx, r.release = a, c, context.Background(), func() {}
 	supervised := a.Catalogue().Supervised(func(made *scenarios.Case, res *scenarios.Result) contract.Trials {
-		limit := r.known.LimitFor(made.Scenario, res, r.limit)
 		if made == r.main {
 			accepted := *res
 			if res.Identity() != r.own {
 				r.known.Accept(made.Scenario, &accepted, time.Now())
-				r.isOpen = runtext.MayBeKnown(r.known, made.Scenario, res)
+				r.isOpen = r.known.MayCover(made.Scenario, res, made.Options.Run.SteerPast)
 			}
 			r.announce(&accepted)
 		}
-		return r.owner.Begin(r.ctx, r.name, limit)
+		work := r.owner.Begin(r.ctx, r.name, r.known.LimitFor(made.Scenario, r.limit))
+		work.Given = r.known.Leads(made.Scenario, res)
+		return work
 	})
 	isHalted := func() bool { return r.isHalted.Load() || a.stopped != nil && a.stopped.Stopped() }
 	restore := a.Substitute(supervised.Observed(further.Halt(isHalted)))

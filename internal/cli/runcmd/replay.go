@@ -488,7 +488,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	}
 	writeUndecided(w, r.Result)
 	runtext.Violations(w, r.Result, findingOf(r.Result, file.Expect), a.Verbose())
-	runtext.Unfinished(w, r.Result, f.known.LimitFor(file.Case.Scenario, r.Result, f.experiments), commands)
+	runtext.Unfinished(w, r.Result, f.known.LimitFor(file.Case.Scenario, f.experiments), commands)
 	runtext.Advice(a.Console, w, r.Result, advice)
 	if rule := findingOf(r.Result, file.Expect); a.several && a.Code() == exit.Violation {
 		a.broken[sim.Printable(rule)]++

@@ -16,11 +16,6 @@ import (
 	"raftsim/sim"
 )
 
-// MayBeKnown reports whether only the experiments with a failure decide whether it is known.
-func MayBeKnown(known *campaign.Known, scenario string, res *scenarios.Result) bool {
-	return known.LimitFor(scenario, res, further.Off) != further.Off
-}
-
 // FailingLine announces a failure whose further runs follow. file may be "".
 func FailingLine(run, identity, file string, isOpen bool) string {
 	text := run + " fails: " + identity

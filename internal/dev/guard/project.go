@@ -155,7 +155,7 @@ var table = []room{
 	{name: "internal/run/counters", floor: 4, deterministic: true, imports: []string{"network", "faults", "internal/run/disk", "raft/client", "scenarios/workload"}},
 	{name: "internal/run/contract", floor: 4, deterministic: true, imports: []string{
 		"sim", "network", "faults", "checker", "raft/client", "scenarios/record", "scenarios/workload", "internal/check/evidence", "internal/crash/fingerprint",
-		"internal/run/counters", "internal/run/disk", "internal/run/stage",
+		"internal/check/names", "internal/run/counters", "internal/run/disk", "internal/run/stage",
 	}},
 	{name: "internal/cores/story", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "internal/run/contract", "internal/run/counters"}},
 	// Watchers see hosts through an interface. The world reports events to package watch, which passes them on. The watchers below it share only the facts.
@@ -179,7 +179,7 @@ var table = []room{
 	{name: "scenarios", floor: 5, deterministic: true, below: 5},
 
 	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker", "internal/check/txn", "internal/run/savedtext"}},
-	{name: "internal/tools/campaign", floor: 6, below: 6, imports: []string{"internal/tools/shrink", "internal/run/further", "internal/run/recordfile", "internal/store/plaindata", "internal/past/oldnames"}},
+	{name: "internal/tools/campaign", floor: 6, below: 6, imports: []string{"internal/tools/shrink", "internal/run/further", "internal/run/abandon", "internal/run/recordfile", "internal/store/plaindata", "internal/past/oldnames"}},
 	{name: "internal/report/nightreport", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/shrink"}},
 	{name: "internal/cli/subject", floor: 6, imports: []string{"sim", "internal/bundle", "internal/check/evidence", "internal/report/status", "internal/report/summary", "internal/run/further", "internal/run/redact", "scenarios", "internal/tools/campaign", "scenarios/record"}},
 	{name: "internal/run/recordfile internal/tools/measure internal/tools/shrink internal/tools/likelihood", floor: 6, below: 6},
@@ -192,7 +192,7 @@ var table = []room{
 	{name: "internal/check/machinecheck internal/run/testcache", floor: 5, imports: []string{"raft/statemachine"}},
 	{name: "internal/tools/application", floor: 5, imports: []string{"sim", "checker", "scenarios", "scenarios/workload", "internal/check/machinecheck", "internal/check/modelfault"}},
 	{name: "internal/report/status", floor: 5, imports: []string{"sim"}},
-	{name: "internal/run/further", floor: 5, imports: []string{"sim"}},
+	{name: "internal/run/further", floor: 5, imports: []string{"sim", "internal/run/contract"}},
 	{name: "internal/run/abandon internal/run/realfile internal/run/redact internal/run/tether", floor: 5},
 	{name: "internal/run/origin", floor: 5, imports: []string{"internal/engine/program", "sim", "scenarios"}},
 	{name: "internal/report/summary", floor: 5, imports: []string{"sim", "checker", "internal/check/evidence", "internal/check/names", "internal/report/wrap", "internal/run/stage"}},

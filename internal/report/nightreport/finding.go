@@ -129,7 +129,7 @@ func finding(from *store.Finding, last *store.Night, p Place) Finding {
 		}
 	}
 	for _, name := range from.Scenarios {
-		f.Tried += last.Tally.Scenarios[name].Judged()
+		f.Tried += last.Tally.RunsFor(from, name).Judged()
 	}
 	if from.Hits > 0 {
 		f.Scenario, f.Seed = from.Scenario, scenarios.FormatSeed(from.Seed)

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/check/names"
 	"raftsim/internal/run/disk"
 	"raftsim/internal/run/stage"
 	"raftsim/network"
@@ -39,8 +40,9 @@ type Config struct {
 	EarlyEnd bool          // the liveness phase ends as soon as its demands are met
 	// A minority that stays down for half of the liveness phase, unless it may be needed.
 	Absent faults.Side
-	// The options run.fixed_clock and run.outer_godebug of real servers.
+	// The options run.fixed_clock, run.outer_godebug and run.steer_past of real servers.
 	FixedClock, OuterGodebug bool
+	SteerPast                []string
 
 	Noisy     bool
 	Seed      uint64
@@ -55,17 +57,36 @@ type Config struct {
 	Narrator  Narrator       // receives the story of the run; may be nil
 	Meter     Meter          // receives the clients' operations; may be nil
 	// Subjects is told each subject that the run asks about, and its content. It may be nil.
-	Subjects  sim.SubjectListener
-	NoDigest  bool   // the digest of the run means nothing
-	Until     string // signature of the violation that ends the run; "" for no such end
-	Similar   bool   // see scenarios.RunOptions
-	NoRemarks bool   // the same
-	NoCauses  bool   // the same
+	Subjects     sim.SubjectListener
+	NoDigest     bool   // the digest of the run means nothing
+	Until        string // signature of the violation that ends the run; "" for no such end
+	Similar      bool   // see scenarios.RunOptions
+	NoRemarks    bool   // the same
+	NoCauses     bool   // the same
+	TracesLosses bool   // the same
 	// BeginRemarkRun is that of scenarios.RunObserver, or nil.
 	BeginRemarkRun func() bool
 	Expected       ViolationSet // the same
 	// BeginTrials gets the outcome so far before the first further run that explains its failure. It may be nil.
 	BeginTrials func(*Outcome) Trials
+	Stopwatch   Stopwatch // may be nil
+}
+
+// Stopwatch measures one run.
+type Stopwatch interface {
+	// Trial is called before each further run that the run makes, and end after it.
+	Trial() (end func())
+	// Stop is called after the whole run.
+	Stop()
+}
+
+// Leads has what is known about a failure before its trials. The zero value knows nothing.
+type Leads struct {
+	Known  []string      // the identities of its violations that known entries cover, as names.Listed returns them
+	Listed []names.Entry // the causes on the known list
+	Shown  []names.Entry // the causes of earlier failures that count
+	// SkipsShownHangs gives no trial to a server that is killed where one of these hangs after SIGTERM. Its run has no verdict.
+	SkipsShownHangs bool
 }
 
 // Trials decides about the further runs that explain one failure.
@@ -73,6 +94,10 @@ type Trials interface {
 	// Next is called before each, and reports whether to make it. doing says what it is for. There are at most so many of
 	// that kind, unless most is 0.
 	Next(doing string, most int) bool
+	// Decide is Next for a run that decides whether the failure is known. Only an interrupt refuses it.
+	Decide(doing string, most int) bool
+	// Leads returns what is known before the first one.
+	Leads() Leads
 	// End is called after the last one.
 	End()
 }

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"raftsim/internal/run/contract"
 )
 
 // Limit is the real time for the experiments with one failure. It is the value of the flag --experiments.
@@ -57,14 +59,13 @@ type Owner struct {
 
 // Work is a series of further runs for one failure. One goroutine makes them.
 type Work struct {
-	// Wait is called before each run, and lets other runs go first. Its time does not count. It may be nil.
-	Wait func()
+	Given contract.Leads // the result of Leads
 
 	owner   *Owner
 	ctx     context.Context
 	about   string
 	limit   Limit
-	began   time.Time // without the waits
+	began   time.Time
 	isLate  bool
 	doing   string // these need the mutex of the owner
 	current int
@@ -82,17 +83,17 @@ func (o *Owner) Begin(ctx context.Context, about string, limit Limit) *Work {
 
 // Next is called before each run, and reports whether to make it. most bounds the runs with that text, or is 0.
 func (w *Work) Next(doing string, most int) bool {
-	if w.Stopped() {
-		return false
-	}
+	return !w.Stopped() && w.Decide(doing, most)
+}
+
+// Decide is Next without the limit.
+func (w *Work) Decide(doing string, most int) bool {
 	w.Count(doing, most)
-	if w.Wait != nil {
-		before := time.Now()
-		w.Wait()
-		w.began = w.began.Add(time.Since(before))
-	}
 	return w.ctx.Err() == nil
 }
+
+// Leads implements contract.Trials.
+func (w *Work) Leads() contract.Leads { return w.Given }
 
 // Count is Next for a run that is made anyway. All goroutines may call it.
 func (w *Work) Count(doing string, most int) {
@@ -106,7 +107,7 @@ func (w *Work) Count(doing string, most int) {
 
 // Stopped implements sim.Stopper, for runs that may end in their middle.
 func (w *Work) Stopped() bool {
-	w.isLate = w.isLate || w.limit != All && time.Since(w.began) > time.Duration(w.limit)
+	w.isLate = w.isLate || w.limit != All && time.Since(w.began) >= time.Duration(w.limit)
 	return w.isLate || w.ctx.Err() != nil
 }
 

@@ -11,10 +11,10 @@ const (
 // Overlay counts the changes of runtime 2 that gave unchanged programs another hash. Raise it with each release that has one.
 const Overlay = 1
 
-// IsImplied reports whether run.behaviour is this option, or gives it its value in a seed file. Tools that simplify a case must leave it alone.
+// IsImplied reports whether run.behaviour is this option, or a seed file implies its usual value. Tools that simplify a case must leave it alone.
 func IsImplied(key string) bool {
 	switch key {
-	case "run.behaviour", "run.runtime", "run.revision", "run.fixed_clock", "run.outer_godebug":
+	case "run.behaviour", "run.runtime", "run.revision", "run.fixed_clock", "run.outer_godebug", "run.steer_past":
 		return true
 	}
 	return false

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"reflect"
 	"regexp"
 	"strings"
 	"testing"
@@ -42,7 +43,7 @@ func TestNewSeedFileHasOneLineForItsBehaviour(t *testing.T) {
 			if got := strings.Join(versions.FindAllString(string(text), -1), ", "); err != nil || got != want {
 				t.Errorf("with %s, the file has %q, want %q (%v)", assignment, got, want, err)
 			}
-			if read, err := cat.ParseSeedFile("a.seed", text); err != nil || read.Case.Options.Run != c.Options.Run {
+			if read, err := cat.ParseSeedFile("a.seed", text); err != nil || !reflect.DeepEqual(read.Case.Options.Run, c.Options.Run) {
 				t.Errorf("with %s, the file reads as another case (%v):\n%s", assignment, err, text)
 			}
 		}

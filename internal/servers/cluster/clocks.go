@@ -36,8 +36,10 @@ func (n *node) disturbsClock() bool {
 	if shift := w.trial.Clocks.Shift(); shift > 0 {
 		n.clock.Step(w.stage.Kernel.Now(), int64(shift))
 	}
-	return !w.trial.Clocks.AreTrue()
+	return !w.hasTrueClocks()
 }
+
+func (w *world) hasTrueClocks() bool { return w.trial.Clocks.AreTrue() || w.steering.HasTrueClocks() }
 
 // steerClock sets a rate for the setup elect, also in a trial. Such a rate only chooses the winner of an election, which true
 // clocks do by chance. Without it, each bug of the elections would seem to need a wrong clock.

@@ -5,6 +5,7 @@ package cluster
 // means a stop. The second equals the run up to the kill, and lets the process live on.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,6 +13,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/check/names"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/contract"
@@ -37,7 +39,25 @@ type forcedKill struct {
 	build        int
 	step         uint64
 	at           sim.Time
+	stacks       string
 	waitsForLock bool
+}
+
+// isAt reports whether the process has waited at the place of one of some hangs.
+func (k forcedKill) isAt(hangs []string) bool {
+	var functions, marks []string
+	for _, g := range dump.ReadGoroutines(k.stacks) {
+		functions = append(functions, names.Listed(siteOf(g.Stack).Function))
+	}
+	for _, wait := range locksIn(k.stacks, 0) {
+		marks = append(marks, names.Listed(wait.mark))
+	}
+	return slices.ContainsFunc(hangs, func(name string) bool {
+		_, mark := checker.SplitIdentity(name)
+		waits := names.EndlessWaits(name)
+		hasAllWaits := waits != nil && !slices.ContainsFunc(waits, func(function string) bool { return !slices.Contains(functions, function) })
+		return hasAllWaits || slices.Contains(marks, mark)
+	})
 }
 
 // terminate sends SIGTERM. The server starts again the given time after its exit.
@@ -77,7 +97,7 @@ func (n *node) endGrace() {
 	if w.difference == (difference{}) && !n.hasReadDamage() {
 		stacks := n.life.stacks()
 		w.forcedKills = append(w.forcedKills, forcedKill{
-			lifeID: id, build: n.build, step: w.stage.Kernel.Steps(), at: w.stage.Kernel.Now(),
+			lifeID: id, build: n.build, step: w.stage.Kernel.Steps(), at: w.stage.Kernel.Now(), stacks: stacks,
 			waitsForLock: slices.ContainsFunc(dump.ReadGoroutines(stacks), (*dump.Goroutine).WaitsForLock),
 		})
 		if w.stage.Events != nil {
@@ -95,12 +115,25 @@ func (n *node) endGrace() {
 func (w *world) addHangs(v *sim.Vocabulary, c contract.Config, o *contract.Outcome) error {
 	isWanted := func(v checker.Violation) bool { return c.Until != "" && v.HasIdentity(c.Until) }
 	hasEnded := slices.ContainsFunc(o.Violations, isWanted)
-	if w.overLimit || w.debugStop != nil || hasEnded {
+	if w.overLimit || w.debugStop != nil || hasEnded || len(w.forcedKills) == 0 {
 		return nil
 	}
+	leads := leadsOf(c, o)
+	shown := experiments.Steering(leads.Shown).Hangs()
 	trials := stopTrials{world: w, vocabulary: v, config: experiments.ForFurtherRun(c), calm: map[calmKey]*calmStop{}}
 	trials.hasOutage = slices.ContainsFunc(o.Violations, func(v checker.Violation) bool { return v.Property == checker.Liveness })
-	for _, kill := range w.forcedKills[:min(len(w.forcedKills), mostStopTrials)] {
+	trials.expected = slices.Concat(shown, experiments.Steering(leads.Listed).Hangs())
+	trials.isSearch = c.Until != ""
+	settled, tried := w.steering.Hangs(), 0
+	for _, kill := range w.forcedKills {
+		if tried == mostStopTrials || kill.isAt(settled) {
+			continue
+		}
+		if leads.SkipsShownHangs && kill.isAt(shown) {
+			o.CutOff = cmp.Or(o.CutOff, stage.NameOf(kill.server)+" was killed where another run has shown a hang after SIGTERM, and got no trial")
+			continue
+		}
+		tried++
 		found, err := trials.hangOf(kill)
 		if errors.As(err, new(*sim.StoppedError)) { // any other error is on a path that the run did not take
 			return err
@@ -108,7 +141,18 @@ func (w *world) addHangs(v *sim.Vocabulary, c contract.Config, o *contract.Outco
 		if found != nil {
 			found.Step, found.At = kill.step, int64(kill.at)
 			o.Violations = append(o.Violations, *found)
+			settled = append(settled, names.Listed(found.Identity()))
 		}
 	}
 	return nil
+}
+
+// leadsOf asks the supervisor of a run that need not have failed yet.
+func leadsOf(c contract.Config, o *contract.Outcome) contract.Leads {
+	if c.BeginTrials == nil {
+		return contract.Leads{}
+	}
+	trials := c.BeginTrials(o)
+	defer trials.End()
+	return trials.Leads()
 }

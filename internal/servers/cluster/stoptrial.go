@@ -36,7 +36,9 @@ type stopTrials struct {
 	vocabulary *sim.Vocabulary
 	config     contract.Config
 	calm       map[calmKey]*calmStop
-	hasOutage  bool // the run has lost its liveness, so the peers may never serve
+	hasOutage  bool     // the run has lost its liveness, so the peers may never serve
+	expected   []string // the names of the hangs that are listed, or that earlier runs have shown
+	isSearch   bool     // the run is one of many that look for a smaller or similar case
 }
 
 type calmKey struct {
@@ -65,10 +67,37 @@ func (s *stopTrials) hangOf(kill forcedKill) (found *checker.Violation, err erro
 			return nil, err
 		}
 	}
-	if calm := s.calm[key]; calm.stops || kill.waitsForLock {
-		err = s.try(s.config, kill.server, kill.life, func(t *stopTrial) { found = t.awaitExit(calm, s.hasOutage) })
+	calm := s.calm[key]
+	if !calm.stops && !kill.waitsForLock {
+		return nil, nil
+	}
+	await := func(isBrief bool) {
+		found = nil
+		err = s.try(s.config, kill.server, kill.life, func(t *stopTrial) { found = t.awaitExit(calm, s.hasOutage, isBrief) })
+	}
+	if expected := s.expectedHangs(); len(expected) > 0 {
+		await(true)
+		if found == nil || slices.Contains(expected, names.Listed(found.Identity())) {
+			return found, err
+		}
+	}
+	await(false)
+	if found != nil {
+		s.world.system.hangs.Store(names.Listed(found.Identity()), true)
 	}
 	return found, err
+}
+
+// expectedHangs returns the names of the hangs for which a brief trial is enough. Most of a whole trial tells a hang from a
+// long job at the same place, and takes many steps if the server has tickers.
+func (s *stopTrials) expectedHangs() []string {
+	all := slices.Clone(s.expected)
+	for name := range s.world.system.hangs.Range {
+		if s.isSearch {
+			all = append(all, name.(string))
+		}
+	}
+	return all
 }
 
 // endsWhenFormed is a formingProbe.
@@ -80,6 +109,7 @@ func (endsWhenFormed) Formed(sim.Time)                 {}
 // try follows the case until it ends, at the latest with the grace time of a life. Then all faults end, and goOn has the run.
 func (s *stopTrials) try(c contract.Config, server sim.ProcID, life uint64, goOn func(*stopTrial)) error {
 	experiments.RenewLimit(c)
+	defer experiments.Measure(c)()
 	c.Until, c.EarlyEnd = "", false
 	w := s.world.changed(difference{livesOn: lifeID{server: server, life: life}})
 	if err := w.begin(s.vocabulary, c); err != nil {
@@ -182,7 +212,8 @@ func (t *stopTrial) outlivesInView(length time.Duration) bool {
 }
 
 // awaitExit takes away one reason to wait after the other: the faults, the clients and old connections, the peers, jobs, and long timers.
-func (t *stopTrial) awaitExit(calm *calmStop, hasOutage bool) *checker.Violation {
+// A brief trial does not wait for jobs.
+func (t *stopTrial) awaitExit(calm *calmStop, hasOutage, isBrief bool) *checker.Violation {
 	w := t.world
 	held := time.Duration(max(w.node(t.Proc).absence.heldUntil, sim.Time(w.config.Window)) - w.stage.Kernel.Now())
 	if !t.outlives(max(held, 0) + grace(w.file)) {
@@ -205,7 +236,9 @@ func (t *stopTrial) awaitExit(calm *calmStop, hasOutage bool) *checker.Violation
 	if !t.outlivesInView(w.recovery()) {
 		return nil
 	}
-	t.letJobsEnd()
+	if !isBrief {
+		t.letJobsEnd()
+	}
 	for range skips {
 		t.clock.Step(w.stage.Kernel.Now(), int64(skipLength))
 		t.setAlarm()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"raftsim/checker"
@@ -35,6 +36,7 @@ type System struct {
 	mask        *variables.Mask
 	firstDisks  firstdisk.Kept
 	experiments experiments.Cache
+	hangs       sync.Map // the names of the hangs after SIGTERM that whole trials have shown
 }
 
 // NewSystem returns the system that runs some programs. It needs them compiled only for its runs.
@@ -84,6 +86,9 @@ func (s *System) Scenarios() []scenarios.Scenario {
 	}
 }
 
+// Steers reports whether the runs of a scenario have faults that the option run.steer_past can take away.
+func (*System) Steers(scenario string) bool { return scenario != "calm" }
+
 func (s *System) makeCalm(seed uint64) *scenarios.Case { return nemesis.CalmCase(s.File, seed) }
 
 func (s *System) makeMixed(seed uint64) *scenarios.Case {
@@ -108,6 +113,7 @@ func (*System) Take(o *scenarios.Options) {
 	zero(&n.FIFO, &d.LyingSync, &r.EarlyEnd, &r.FixedClock, &r.OuterGodebug)
 	zero(&n.Bandwidth, &d.FullBytes, &f.ClockDrift, &f.RateMax)
 	zero(&n.LateShape)
+	zero(&r.SteerPast)
 	zero(&f.Damageable)
 	zero(&n.Lost, &n.Doubled, &n.Late, &d.Torn, &d.Slow, &d.Fails, &d.Full, &f.Crash, &f.Power, &f.OnDeadline, &f.Meet)
 	zero(&w.Pause, &w.AttemptTimeout, &w.OperationTimeout, &n.Delay, &n.Spread, &n.DoubledDelay, &n.LateMean, &r.Window)

@@ -40,11 +40,12 @@ func (w *world) changed(d difference) *world {
 func (w *world) explain(v *sim.Vocabulary, c contract.Config, o *contract.Outcome) error {
 	run := &experiments.Run{
 		Config: c, Outcome: o, Events: w.stage.Events, Timeout: w.file.Timeout, Cache: &w.system.experiments, Date: w.date,
-		PowerLosses: w.counts.powerLossTimes, LostFiles: w.lostFiles, Held: w.holds.Caught(), TimeJumps: int(w.bulk.jumps), Skipped: w.bulk.skipped,
-		HadWrongClock: w.hasWrongClock, HadPOSIX: w.model != files.Ext4 || w.laterPOSIX, HadBulkWrites: w.workload.Bulk.Works(),
+		PowerLosses: w.counts.powerLossTimes, Trace: w.syncs, LostFiles: w.lostFiles, Held: w.holds.Caught(), TimeJumps: int(w.bulk.jumps), Skipped: w.bulk.skipped,
+		HadWrongClock: w.hasWrongClock && !w.steering.HasTrueClocks(), HadPOSIX: w.model != files.Ext4 || w.laterPOSIX, HadBulkWrites: w.workload.Bulk.Works(),
 		EndsEarly: w.config.EarlyEnd, IsOverLimit: w.overLimit, IsDebugged: w.debugStop != nil,
 	}
 	run.Repeat = func(c contract.Config, change experiments.Change) (experiments.Result, error) {
+		defer experiments.Measure(c)()
 		further := w.changed(difference{trial: change})
 		o, err := further.Run(v, c)
 		if err != nil {
@@ -84,6 +85,7 @@ func (w *world) repeater(v *sim.Vocabulary, c contract.Config) func(*judge.Diver
 		differs.diversion = d
 		differs.trial.Syncs = w.trial.Syncs.Again()
 		experiments.RenewLimit(c)
+		defer experiments.Measure(c)()
 		if _, err := w.changed(differs).Run(v, experiments.ForFurtherRun(c)); errors.As(err, new(*sim.StoppedError)) {
 			w.err = err
 		}
@@ -100,7 +102,7 @@ func (w *world) endTrial() {
 
 // callers returns the files.Config.Caller of a machine.
 func (n *node) callers() func() int {
-	t := n.world.trial.Syncs
+	t := n.world.syncs
 	if t == nil || n.isClient() {
 		return nil
 	}
@@ -113,9 +115,9 @@ func (n *node) callers() func() int {
 }
 
 func (n *node) losePower() {
-	t, now := n.world.trial.Syncs, n.world.stage.Kernel.Now()
+	t, now := n.world.syncs, n.world.stage.Kernel.Now()
+	n.world.counts.powerLossTimes = append(n.world.counts.powerLossTimes, now)
 	if t == nil {
-		n.world.counts.powerLossTimes = append(n.world.counts.powerLossTimes, now)
 		n.EndProcess()
 		return
 	}
@@ -130,7 +132,7 @@ func (n *node) losePower() {
 
 // diesInTrial is called before each change of a file. It kills the process at the crash point of a trial.
 func (n *node) diesInTrial() bool {
-	if !n.world.trial.Syncs.Kills(n.Proc, n.files.Moments(), n.world.stage.Kernel.Now()) {
+	if !n.world.syncs.Kills(n.Proc, n.files.Moments(), n.world.stage.Kernel.Now()) {
 		return false
 	}
 	n.Death, n.Downtime = stage.Crashed, n.world.file.Timeout/10
@@ -141,7 +143,7 @@ func (n *node) diesInTrial() bool {
 // takePlacebo lets the next start of a server go another way, in a placebo trial.
 func (n *node) takePlacebo() {
 	var delay time.Duration
-	n.placebo, delay = n.world.trial.Syncs.Placebo()
+	n.placebo, delay = n.world.syncs.Placebo()
 	n.Downtime += delay
 }
 

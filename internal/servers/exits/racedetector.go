@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/crash/dump"
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/run/kind"
@@ -25,4 +26,4 @@ func (w *Watch) FindRace(report string) {
 }
 
 // RuleNoExit is broken by a server that cannot end after SIGTERM.
-const RuleNoExit = "no-exit-after-sigterm"
+const RuleNoExit = names.RuleNoExit

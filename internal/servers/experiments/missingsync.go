@@ -180,7 +180,7 @@ func (s *syncSearch) find(v Shown, trace *SyncTrial) (found *cause, mayBeOther b
 // findFirst returns the cause of the first violation that a loss has caused, or nil. trace may be nil.
 func (s *syncSearch) findFirst(shows []Shown, trace *SyncTrial) *cause {
 	for _, v := range shows[:min(len(shows), mostTargets)] {
-		if s.lossesBefore(v) == 0 && s.durable == nil {
+		if s.run.lossesBefore(v) == 0 && s.durable == nil {
 			continue
 		}
 		if trace == nil || trace.until < v.at {
@@ -200,7 +200,7 @@ func (s *syncSearch) findFirst(shows []Shown, trace *SyncTrial) *cause {
 // needsLaterLoss reports whether a violation comes from a power loss after its time. That time is too early if the checker of a
 // client names only the operations whose effect was lost.
 func (s *syncSearch) needsLaterLoss(v Shown) bool {
-	before := s.lossesBefore(v)
+	before := s.run.lossesBefore(v)
 	if before == 0 || before == len(s.run.PowerLosses) {
 		return false
 	}
@@ -219,8 +219,8 @@ type experiment struct {
 	causes  []blamed            // by violation
 	further []checker.Violation // that only trials show
 
-	race       checker.Race
-	alsoOfRace []int // the positions of its violations
+	race   checker.Race
+	caused []int // the positions of the violations that need the race, or a wrong clock
 
 	isCutShort bool
 }
@@ -228,7 +228,7 @@ type experiment struct {
 // explain gives each violation the first cause without which it goes away.
 func (s *syncSearch) explain(original []Shown) (e experiment) {
 	e.causes = make([]blamed, len(original))
-	rest := tried{shows: original}
+	rest := tried{SyncTrial: s.run.Trace, shows: original}
 	for len(s.durable) < mostCauses {
 		c := s.findFirst(rest.shows, rest.SyncTrial)
 		if c == nil {
@@ -281,7 +281,7 @@ func (s *syncSearch) isNoChance(v Shown, c *cause) bool {
 		return true
 	}
 	for placebo := 1; placebo <= placebosNeeded; placebo++ {
-		if t := s.try(&SyncTrial{border: border{loss: s.lossesBefore(v), placebo: placebo}, until: v.until}); t.has(v) {
+		if t := s.try(&SyncTrial{border: border{loss: s.run.lossesBefore(v), placebo: placebo}, until: v.until}); t.has(v) {
 			return true
 		}
 	}
@@ -289,8 +289,8 @@ func (s *syncSearch) isNoChance(v Shown, c *cause) bool {
 }
 
 // lossesBefore counts the power losses of the run itself before a violation.
-func (s *syncSearch) lossesBefore(v Shown) int {
-	count, _ := slices.BinarySearch(s.run.PowerLosses, v.at+1)
+func (r *Run) lossesBefore(v Shown) int {
+	count, _ := slices.BinarySearch(r.PowerLosses, v.at+1)
 	return count
 }
 
@@ -306,25 +306,15 @@ func ofTrial(v checker.Violation) checker.Violation {
 // addCauses makes the experiment for a failing run.
 func (r *Run) addCauses() error {
 	o := r.Outcome
-	if len(o.Violations) == 0 || o.Counts.PowerLosses == 0 || !r.looksForCauses() {
+	if len(o.Violations) == 0 || o.Counts.PowerLosses == 0 || !r.lacksCause() {
 		return nil
 	}
-	key := cacheKey{digest: o.Digest, violations: len(o.Violations)}
-	e, isKnown := r.Cache.load(key)
-	if !isKnown {
-		s := r.newSyncSearch()
-		s.config.EarlyEnd, s.config.Expected = r.EndsEarly, nil
-		e = s.explain(r.Date(o.Violations))
-		if s.err != nil {
-			return s.err
-		}
-		if e.isCutShort = s.isCutShort; e.isCutShort { // a cause counts only once all its trials have confirmed it
-			e.causes, e.further = nil, nil
-		}
-		r.Cache.store(key, e)
-	}
-	for i := range o.Violations {
-		o.Violations[i].Parts.IsCutShort = e.isCutShort
+	s := r.newSyncSearch()
+	s.config.EarlyEnd, s.config.Expected = r.EndsEarly, nil
+	s.isDeciding = s.isDeciding || r.isCovered
+	e, err := s.once(func() experiment { return s.explain(r.Date(o.Violations)) })
+	if err != nil {
+		return err
 	}
 	for i, b := range e.causes {
 		if b.cause != nil {

@@ -55,29 +55,19 @@ func (r *Run) NameRace() error {
 	}
 	all := r.Date(o.Violations)
 	first := slices.IndexFunc(all, mayBeRace)
-	if first < 0 || !r.looksForCauses() {
+	if first < 0 || !r.lacksCause() {
 		return nil
 	}
-	key := cacheKey{digest: o.Digest, violations: len(o.Violations), isOfHolds: true}
-	e, isKnown := r.Cache.load(key)
-	if !isKnown {
-		s := &holdSearch{series: r.newSeries("looking for a race", mostHoldTrials, trialSteps), target: all[first]}
-		s.config.Expected = nil
-		e.race, e.alsoOfRace = s.find(all)
-		if s.err != nil {
-			return s.err
-		}
-		e.isCutShort = s.isCutShort
-		r.Cache.store(key, e)
+	s := &holdSearch{series: r.newSeries("looking for a race", mostHoldTrials, trialSteps), target: all[first]}
+	s.config.Expected = nil
+	e, err := s.once(func() (e experiment) {
+		e.race, e.caused = s.find(all)
+		return e
+	})
+	for _, i := range e.caused {
+		names.SetRace(&o.Violations[i], e.race)
 	}
-	for i := range o.Violations {
-		found := &o.Violations[i]
-		found.Parts.IsCutShort = found.Parts.IsCutShort || e.isCutShort
-		if slices.Contains(e.alsoOfRace, i) {
-			names.SetRace(found, e.race)
-		}
-	}
-	return nil
+	return err
 }
 
 // heldBefore returns the first goroutine of each hold before a violation.
@@ -120,7 +110,7 @@ func (s *holdSearch) find(all []Shown) (race checker.Race, caused []int) {
 			caused = append(caused, i)
 		}
 	}
-	return raceOf(needed), caused
+	return raceOf(needed...), caused
 }
 
 // fewest returns holds with which the run fails. It tries each alone, and then drops one after the other.
@@ -171,7 +161,7 @@ func (s *holdSearch) try(ofRound *holds.Goroutine, kept []*holds.Goroutine, plac
 }
 
 // raceOf names a race after the last of its goroutines to go on. The others have only prepared its act.
-func raceOf(needed []*holds.Goroutine) checker.Race {
+func raceOf(needed ...*holds.Goroutine) checker.Race {
 	main := needed[0]
 	for _, held := range needed {
 		if held.Until > main.Until {

@@ -44,7 +44,7 @@ func (r *Run) addRemarks() error {
 		{needsRemark && r.HadBulkWrites, Change{LeftOut: nemesis.PurposeBulk}, noteIfGone(needsBulk)},
 		{needsRemark && r.TimeJumps > 0, Change{LeftOut: nemesis.PurposeTimeJump}, noteIfGone(fmt.Sprintf(needsJump, r.Skipped))},
 	} {
-		if !e.applies || c.BeginRemarkRun != nil && !c.BeginRemarkRun() || !r.mayTry("trying a changed case", 0) {
+		if !e.applies || c.BeginRemarkRun != nil && !c.BeginRemarkRun() || !r.mayTry("trying a changed case", 0, false) {
 			continue
 		}
 		other, err := r.Repeat(c, e.differs)

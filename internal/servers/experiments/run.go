@@ -30,6 +30,7 @@ type Run struct {
 	Date   func([]checker.Violation) []Shown // for the violations of this run
 
 	PowerLosses []sim.Time
+	Trace       *SyncTrial // has the calls that these have lost, which saves a trial; may be nil
 	LostFiles   LostFiles
 	Held        []*holds.Goroutine
 	TimeJumps   int
@@ -41,6 +42,11 @@ type Run struct {
 	IsDebugged                             bool
 
 	trials contract.Trials // nil before the first question
+
+	// These are the results of trySuspects.
+	hasCause   bool
+	isDeciding bool // only the whole experiments can tell whether a listed cause applies
+	isCovered  bool // entries cover all its symptoms, but they need not cover a missing sync with these
 }
 
 // Change is what a trial does differently. The zero value is the run itself.
@@ -84,7 +90,7 @@ func Show(v checker.Violation, at sim.Time, isInFaults bool, writes []judge.Span
 
 // Explain makes all experiments but that of NameRace.
 func (r *Run) Explain() error {
-	for _, experiment := range []func() error{r.addCauses, r.nameByClocks, r.addRemarks, r.addHarmlessFiles} {
+	for _, experiment := range []func() error{r.trySuspects, r.addCauses, r.nameByClocks, r.addRemarks, r.addHarmlessFiles} {
 		if err := experiment(); err != nil {
 			return err
 		}
@@ -105,13 +111,31 @@ func (r *Run) looksForCauses() bool {
 	return !isSearch && !r.IsOverLimit && !r.IsDebugged
 }
 
-// mayTry asks contract.Config.BeginTrials before each trial.
-func (r *Run) mayTry(doing string, most int) bool {
-	if r.Config.BeginTrials == nil {
-		return true
-	}
-	if r.trials == nil {
+// lacksCause reports whether the experiments that name a failure are needed.
+func (r *Run) lacksCause() bool { return r.looksForCauses() && !r.hasCause }
+
+// supervisor returns the result of contract.Config.BeginTrials, or nil.
+func (r *Run) supervisor() contract.Trials {
+	if r.trials == nil && r.Config.BeginTrials != nil {
 		r.trials = r.Config.BeginTrials(r.Outcome)
+	}
+	return r.trials
+}
+
+func (r *Run) leads() contract.Leads {
+	if r.supervisor() == nil {
+		return contract.Leads{}
+	}
+	return r.trials.Leads()
+}
+
+// mayTry is called before each trial.
+func (r *Run) mayTry(doing string, most int, isDeciding bool) bool {
+	switch {
+	case r.supervisor() == nil:
+		return true
+	case isDeciding:
+		return r.trials.Decide(doing, most)
 	}
 	return r.trials.Next(doing, most)
 }
@@ -119,8 +143,16 @@ func (r *Run) mayTry(doing string, most int) bool {
 // ForFurtherRun returns the configuration of a run that only gives a verdict, and that has no further runs itself.
 func ForFurtherRun(c contract.Config) contract.Config {
 	c.Tracer, c.Events, c.Narrator, c.Subjects, c.Meter, c.Record = nil, nil, nil, nil, nil, false
-	c.NoRemarks, c.NoDigest, c.BeginTrials = true, true, nil
+	c.NoRemarks, c.NoDigest, c.BeginTrials, c.TracesLosses = true, true, nil, false
 	return c
+}
+
+// Measure is called before a further run, and end after it.
+func Measure(c contract.Config) (end func()) {
+	if c.Stopwatch == nil {
+		return func() {}
+	}
+	return c.Stopwatch.Trial()
 }
 
 // RenewLimit gives a further run as much real time as the first one.
@@ -138,6 +170,7 @@ type series struct {
 	most       int
 	stepsLeft  int64
 	trials     int
+	isDeciding bool // see contract.Trials.Decide
 	isCutShort bool // by Run.mayTry
 	err        error
 }
@@ -146,7 +179,7 @@ type series struct {
 func (r *Run) newSeries(doing string, most int, steps int64) series {
 	c := ForFurtherRun(r.Config)
 	c.EarlyEnd = false
-	return series{run: r, config: c, doing: doing, most: most, stepsLeft: steps}
+	return series{run: r, config: c, doing: doing, most: most, stepsLeft: steps, isDeciding: r.isDeciding}
 }
 
 // tried is the result of a trial.
@@ -163,7 +196,7 @@ func (s *series) repeat(change Change) tried {
 	if s.err != nil || s.trials >= s.most || s.stepsLeft <= 0 {
 		return t
 	}
-	if !s.run.mayTry(s.doing, s.most) {
+	if !s.run.mayTry(s.doing, s.most, s.isDeciding) {
 		s.isCutShort = true
 		return t
 	}

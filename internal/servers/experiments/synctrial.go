@@ -25,6 +25,9 @@ type SyncTrial struct {
 	hasStacks bool       // it reads the stack of each call
 	killAt    crashPoint // after that kill, power losses take nothing
 
+	steering  Steering // of missing syncs
+	isSteered map[callSite]bool
+
 	isKilled bool
 	killedAt sim.Time
 	stacks   native.StackTable
@@ -45,9 +48,10 @@ const (
 )
 
 type powerLoss struct {
-	at     sim.Time
-	server sim.ProcID
-	lost   []*files.Call
+	at      sim.Time
+	server  sim.ProcID
+	lost    []*files.Call
+	steered []*files.Call // that only the steering has kept from it
 }
 
 // HasStacks reports whether a trial reads the stack of each call. It takes nil for the run itself.
@@ -62,9 +66,17 @@ func (t *SyncTrial) LosePower(server sim.ProcID, fs *files.FS, end func(), now s
 	lost := fs.LosePower(end, func(c *files.Call) bool {
 		isBeyond := t.isKilled || t.loss > 0 && (number > t.loss || number == t.loss && c.Number <= t.upTo)
 		isKept := t.losable != nil && !slices.Contains(t.losable, c.Path)
-		return isBeyond || isKept || t.durable != nil && slices.Contains(t.durable, names.MissingSync(t.diskCall(c)))
+		return isBeyond || isKept || t.steersPast(c) || t.durable != nil && slices.Contains(t.durable, names.MissingSync(t.diskCall(c)))
 	})
-	t.losses = append(t.losses, powerLoss{at: now, server: server, lost: lost})
+	loss := powerLoss{at: now, server: server}
+	for _, c := range lost {
+		if t.steersPast(c) {
+			loss.steered = append(loss.steered, c)
+		} else {
+			loss.lost = append(loss.lost, c)
+		}
+	}
+	t.losses = append(t.losses, loss)
 	return number == t.loss
 }
 

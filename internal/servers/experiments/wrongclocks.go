@@ -35,24 +35,29 @@ type clockSearch struct {
 // nameByClocks renames the violations that need a wrong clock.
 func (r *Run) nameByClocks() error {
 	o := r.Outcome
-	if !r.HadWrongClock || !r.looksForCauses() {
+	if !r.HadWrongClock || !r.lacksCause() {
 		return nil
 	}
 	s := &clockSearch{series: r.newSeries("trying true clocks", mostPlaceboTrials+1, math.MaxInt64), results: map[ClockTrial]tried{}}
-	for i := range o.Violations {
-		found := &o.Violations[i]
-		hasCause := found.MissingSync != checker.MissingSync{} || names.IsOfLocks(found.Identity())
-		if hasCause {
-			continue
+	e, err := s.once(func() (e experiment) {
+		for i, v := range o.Violations {
+			hasCause := v.MissingSync != checker.MissingSync{} || names.IsOfLocks(v.Identity())
+			if !hasCause && s.needsWrongClock(Shown{Violation: v}) {
+				e.caused = append(e.caused, i)
+			}
 		}
-		if s.needsWrongClock(Shown{Violation: *found}) {
-			names.RenameByClock(found)
-			found.Parts.OnCase += needsClock
-			found.Detail += needsClock
-		}
-		found.Parts.IsCutShort = found.Parts.IsCutShort || s.isCutShort
+		return e
+	})
+	for _, i := range e.caused {
+		blameClocks(&o.Violations[i])
 	}
-	return s.err
+	return err
+}
+
+func blameClocks(v *checker.Violation) {
+	names.RenameByClock(v)
+	v.Parts.OnCase += needsClock
+	v.Detail += needsClock
 }
 
 func (s *clockSearch) needsWrongClock(v Shown) bool {

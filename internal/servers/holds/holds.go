@@ -32,6 +32,7 @@ type Holder struct {
 	cluster Cluster
 	nemesis *nemesis.Nemesis
 	journal *journal.Journal
+	spares  func(native.Gap) bool
 
 	phases  []nemesis.Phase // by server, from n1 on; nil while no server reports its gaps
 	victim  sim.ProcID
@@ -47,9 +48,9 @@ type armedHold struct {
 	held int
 }
 
-// New returns a holder that holds nothing before BeginRound.
-func New(cluster Cluster, n *nemesis.Nemesis, j *journal.Journal) *Holder {
-	return &Holder{cluster: cluster, nemesis: n, journal: j}
+// New returns a holder that holds nothing before BeginRound, and never in a gap for which spares returns true.
+func New(cluster Cluster, n *nemesis.Nemesis, j *journal.Journal, spares func(native.Gap) bool) *Holder {
+	return &Holder{cluster: cluster, nemesis: n, journal: j, spares: spares}
 }
 
 // BeginRound takes the lines of a round.
@@ -95,7 +96,7 @@ func (h *Holder) AtGap(server sim.ProcID, g native.Gap) native.GapAnswer {
 	}
 	h.nemesis.Passed(phase, ordinal, g)
 	at := slices.IndexFunc(h.armed, func(a armedHold) bool { return a.Gap == ordinal && a.held < a.Times })
-	if at < 0 || server != h.victim {
+	if at < 0 || server != h.victim || h.spares(g) {
 		return native.PassGap
 	}
 	line := &h.armed[at]

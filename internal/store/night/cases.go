@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
@@ -148,7 +149,8 @@ func (s *Shard) keepFirst(f store.Sighting, k campaign.Kept, always bool) error 
 	if live != nil && live.ID != "" && !always {
 		return nil
 	}
-	made, err := campaign.CaseOfRun(s.config.Catalogue, campaign.Run{Scenario: f.Scenario, Seed: f.Seed, Without: k.Without}, s.config.Set, k.Result)
+	run := campaign.Run{Scenario: f.Scenario, Seed: f.Seed, Without: k.Without, Steering: s.config.SteeringOf(f.Scenario, f.Seed, time.Now())}
+	made, err := campaign.CaseOfRun(s.config.Catalogue, run, s.config.Set, k.Result)
 	if err != nil {
 		s.omit(PartCase, f.Identity, err)
 		return nil // the checkpoint has the seed

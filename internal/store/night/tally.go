@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/names"
 	"raftsim/internal/report/faultname"
 	"raftsim/internal/report/summary"
@@ -18,10 +19,7 @@ import (
 func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
 	s.counting.Lock()
 	defer s.counting.Unlock()
-	if s.tally.Scenarios == nil {
-		s.tally.Scenarios = make(map[string]store.Runs)
-	}
-	runs := s.tally.Scenarios[run.Scenario]
+	var runs store.Runs
 	switch {
 	case err != nil && errors.As(err, new(*campaign.RefusedError)):
 		runs.Refused++
@@ -37,7 +35,11 @@ func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
 			runs.CutShort++
 		}
 	}
-	if s.tally.Scenarios[run.Scenario] = runs; err != nil {
+	one := store.Tally{Scenarios: map[string]store.Runs{run.Scenario: runs}, Steered: map[string]store.Runs{}}
+	for _, finding := range run.SteeredPast() {
+		one.Steered[store.Pair(run.Scenario, finding)] = runs
+	}
+	if s.tally.Add(&one); err != nil {
 		return
 	}
 	var d sim.Digest
@@ -50,8 +52,9 @@ func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
 		s.noteFormer(f.Violation)
 		s.noteListedName(identity, f.Known)
 		if !slices.ContainsFunc(shown[:i], func(o campaign.Shown) bool { return nameOf(o.Violation) == identity }) {
+			hits := evidence.One(f.Known == "" || !run.IsSteeredPast(identity)) // such a run is not among those of its rate
 			s.tally.See(store.Sighting{
-				Identity: identity, Scenario: run.Scenario, Known: f.Known, Runs: 1, Seed: run.Seed,
+				Identity: identity, Scenario: run.Scenario, Known: f.Known, Runs: hits, Seed: run.Seed,
 				Detail: campaign.ViolationLine(f.Violation), Test: f.Violation.Test,
 			})
 		}

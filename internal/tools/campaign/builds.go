@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"context"
+	"errors"
 	"time"
 )
 
@@ -60,9 +61,32 @@ func isClosed(c chan struct{}) bool {
 	}
 }
 
-// hasLessTimeThan reports whether at most so much of Config.Time is left. That time begins after the builds.
-func (t *team) hasLessTimeThan(left time.Duration) bool {
-	return !t.deadline.IsZero() && isClosed(t.builds.ended) && time.Until(t.deadline.Add(t.builds.took)) <= left
+// timeLeft returns the rest of Config.Time, which begins after the builds. It is negative in the overtime.
+func (t *team) timeLeft() time.Duration {
+	switch {
+	case t.deadline.IsZero():
+		return unlimited / 2
+	case !isClosed(t.builds.ended):
+		return t.config.Time
+	}
+	return time.Until(t.deadline.Add(t.builds.took))
+}
+
+func (t *team) hasLessTimeThan(left time.Duration) bool { return t.timeLeft() <= left }
+
+// untilEnd returns the time until all work on findings ends.
+func (t *team) untilEnd() time.Duration { return t.timeLeft() + t.config.Time/overtimeParts }
+
+// errLate ends that work.
+var errLate = errors.New("the time of the campaign is over")
+
+func (t *team) endInTime(work context.Context, end context.CancelCauseFunc) {
+	<-t.builds.ended
+	select {
+	case <-time.After(t.untilEnd()):
+		end(errLate)
+	case <-work.Done():
+	}
 }
 
 // endBuilds returns the error of the builds. A campaign can pass only after all of them.

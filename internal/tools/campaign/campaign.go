@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/report/faultname"
-	"raftsim/internal/run/contract"
 	"raftsim/internal/run/further"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -27,7 +27,7 @@ type Config struct {
 	Seeds     Range    // of every scenario
 	Shard     Shard    // the part of Seeds to run; the zero value runs all
 	// Time: start no new runs after this time; at least one is made; 0: no limit. If Seeds has no end, the
-	// scenarios then share the runs by their weights. Work on findings gets about a fifth of it while seeds are left.
+	// scenarios then share the runs by their weights. All work on findings ends a twentieth later: see budget.go.
 	Time    time.Duration
 	Workers int      // 0: one per core
 	Set     []string // assignments of options, in the format of scenarios.Options.Set
@@ -84,7 +84,7 @@ type Config struct {
 	// or has failed (Kept.Unkept). It may be nil.
 	Unshrunk func(Kept)
 
-	// Experiments limits the search for the missing sync or the class of each failure. Experiments that decide whether a
+	// Experiments limits the search for the missing sync or the class of each failure. Trials that decide whether a
 	// failure is known have no limit.
 	Experiments further.Limit
 	// Failing gets the first failure with each symptom, and its seed file, before its experiments. If the failure then does not
@@ -93,14 +93,16 @@ type Config struct {
 
 	Journal Journal // saves the campaign, and resumes it; may be nil
 
-	costly  map[string]bool // the scenarios of real servers
-	counter *runCounter     // nil without such a scenario
-	halt    further.Halt    // stops the runs of such a campaign; may be nil
-	onRun   func()          // is called before each of them; may be nil
+	costly map[string]bool // the scenarios of real servers
+	meter  *meter
+	onRun  func() // is called before each run; may be nil
+	// These stop runs in their middle, and may be nil. isLate is for the work on findings, and also follows isInterrupted.
+	isInterrupted, isLate further.Halt
 
 	// These are those of the team.
 	owner     *further.Owner
 	sightings *sightings
+	hangs     *atomic.Pointer[[]names.Entry] // those of lessons.Causes
 }
 
 // Progress is the progress of a campaign.
@@ -141,6 +143,8 @@ type Summary struct {
 	// LastNew is the number of the last run that was the first of its finding, from 1. It is 0 without findings.
 	LastNew uint64
 	Also    []Also // the other violations of the failing runs
+	// Untrieds has the failing runs that count for no finding.
+	Untrieds []Untried
 	// ByScenario has a finding for each kind of violation in each scenario, in the order of their
 	// first runs.
 	ByScenario []Finding
@@ -161,8 +165,8 @@ type Summary struct {
 	Refused    Refused
 	// Withdrawn has a run for each failure whose test needs the tests of Config.PutLast, as an experiment has shown.
 	Withdrawn []Run
-	// ByPurpose counts the runs of real servers that this call of Do has begun.
-	ByPurpose RunCounts
+	// ByPurpose has the runs that this call of Do has begun.
+	ByPurpose Costs
 
 	catalogue *scenarios.Catalogue
 }
@@ -188,6 +192,7 @@ type Run struct {
 	Identity   string             // of the primary violation, see checker.Violation.Identity
 	Exemptions checker.Exemptions // only for Journal.Count
 	Without    string             // the Go tests that its case leaves out, with spaces between them
+	Steering   string             // a line for each text of its option run.steer_past; see Options
 }
 
 // Unfinished counts the runs that were too long and ended early. Why explains the first one.
@@ -217,7 +222,7 @@ type Finding struct {
 	Follows string
 }
 
-// Do makes the runs of c. If ctx is cancelled, it finishes the current runs and stops; real servers get one second for that. It returns a
+// Do makes the runs of c. If ctx is cancelled, the current runs get one second to finish. It returns a
 // summary even with an error. It leaves out cases that refuse the options of Config.Set, and returns
 // an error if that leaves no run. The error is a *RunError. If the harness failed in a run, or the run
 // did not end, the campaign continued, and the error is about the first such run. If a case cannot
@@ -245,16 +250,16 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(time.Second, func() { isHalted.Store(true) }) })()
 	ctx, t.cancel = context.WithCancel(ctx)
 	defer t.cancel()
-	t.config.owner, t.config.sightings, t.seats = &t.owner, &t.sightings, make(slots, cores)
-	t.config.Catalogue = c.Catalogue.Supervised(func(made *scenarios.Case, res *scenarios.Result) contract.Trials {
-		return t.config.beginWork(ctx, made, res)
-	})
+	work, endWork := context.WithCancelCause(ctx)
+	defer endWork(nil)
+	t.config.owner, t.config.sightings, t.config.meter, t.config.hangs = &t.owner, &t.sightings, newMeter(), &t.hangs
 	t.describeSystems()
-	t.config.halt = isHalted.Load // not for the runs of the journal
+	t.config.isInterrupted = isHalted.Load
+	t.config.isLate = func() bool { return isHalted.Load() || t.slots != nil && context.Cause(work) == errLate } // a run of a core takes no time
+	t.config = *t.config.supervised(work, c.Experiments, nil)
 	t.repeaters = repeatersOf(&t.config)
 	t.today = t.begun
-	collector := newCollector(ctx, t)
-	defer collector.close()
+	collector := newCollector(work, t)
 	collector.summary.catalogue = c.Catalogue // it outlasts ctx
 	if err := collector.resume(); err != nil {
 		return collector.summary, err
@@ -270,6 +275,7 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 	collector.queueStored()
 	t.last.heavy, t.last.probes.failures = map[string][]string{}, map[probe][]string{}
 	t.startBuilds(ctx)
+	go t.endInTime(work, endWork)
 	for range c.Workers {
 		w := &worker{team: t}
 		t.workers = append(t.workers, w)
@@ -359,10 +365,9 @@ type team struct {
 	// interrupted is Err of the caller's context. A system can see its end before the context of the workers does.
 	interrupted func() error
 
-	owner       further.Owner
-	sightings   sightings
-	seats       slots        // for the experiments with the runs of seeds
-	experiments atomic.Int64 // that have a seat, or wait for one
+	owner     further.Owner
+	sightings sightings
+	hangs     atomic.Pointer[[]names.Entry]
 
 	repeaters []repeater // by position in Config.Scenarios
 	repeating sync.Map   // each kindOfRun that a worker has begun to repeat
@@ -379,9 +384,6 @@ func (t *team) describeSystems() {
 	c.costly = map[string]bool{}
 	for _, name := range c.Scenarios {
 		system, _ := c.Catalogue.Describe(name) // the first run reports the error
-		if system.Chaotic {
-			c.counter = new(runCounter)
-		}
 		if system.Chaotic || system.Traits.RunsTests {
 			t.slots = make(slots, t.cores)
 		}
@@ -391,7 +393,7 @@ func (t *team) describeSystems() {
 		c.costly[s.Name] = system.Chaotic
 	}
 	if journal, ok := c.Journal.(runningJournal); ok {
-		journal.UseCatalogue(c.catalogueFor(ForStore).Supervised(nil)) // its runs decide what is fixed, also after the campaign
+		journal.UseCatalogue(c.Known.Supervising(context.Background(), c.catalogueFor(ForStore), further.All))
 	}
 }
 
@@ -405,9 +407,7 @@ type result struct {
 	err    *RunError
 	took   time.Duration
 
-	// With these, all other fields are empty.
-	left        *worker // it makes no more runs
-	wantsWorker bool    // its worker has begun an experiment, and leaves after that
+	left *worker // it makes no more runs, and all other fields are empty
 
 	// These are for Go tests, see putlast.go.
 	without    string // see Run

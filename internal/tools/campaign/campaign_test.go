@@ -47,7 +47,7 @@ func do(t *testing.T, c Config) *Summary {
 var short = []string{"run.window=3s", "workload.clients=3"}
 
 var ignoreMachine = []cmp.Option{
-	cmpopts.IgnoreFields(Summary{}, "Workers", "Wall", "catalogue"), cmp.AllowUnexported(faults.Counts{}),
+	cmpopts.IgnoreFields(Summary{}, "ByPurpose", "Workers", "Wall", "catalogue"), cmp.AllowUnexported(faults.Counts{}),
 }
 
 // The result of a campaign depends only on its seeds.
@@ -113,7 +113,7 @@ func TestStoppedCampaignIsAPrefix(t *testing.T) {
 		t.Fatalf("stopped: %v, interrupted %v, %d runs", err, stopped.Interrupted, stopped.Runs)
 	}
 	whole := do(t, Config{Catalogue: cat, Scenarios: []string{"calm"}, Seeds: Range{1, stopped.Runs}, Set: short})
-	if diff := cmp.Diff(whole, stopped, append(ignoreMachine, cmpopts.IgnoreFields(Summary{}, "Seeds", "Interrupted"))...); diff != "" {
+	if diff := cmp.Diff(whole, stopped, append(ignoreMachine, cmpopts.IgnoreFields(Summary{}, "ByPurpose", "Seeds", "Interrupted"))...); diff != "" {
 		t.Errorf("(-whole +stopped):\n%s", diff)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/check/names"
 	"raftsim/internal/crash/fingerprint"
 	"raftsim/internal/report/summary"
+	"raftsim/internal/run/abandon"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -33,15 +34,22 @@ type collector struct {
 	hanging int     // number of workers that were abandoned
 	keeper  *keeper // nil if no seed files are needed
 	queue   []found // findings for the keeper
-	keeping bool    // the keeper is busy
 
-	shrinker  *shrinker // nil without seed files
-	large     []Kept    // findings for the shrinker, and the further searches of later.go
-	shrinking bool      // the shrinker is busy
-	current   Kept      // with this finding
-	began     time.Time // when the current search for a smaller case began
-	waiting   []waiting // violations of new kinds that wait for earlier runs
-	early     []Finding // findings that were kept before all earlier runs had ended
+	work     context.Context // of all tasks; it ends with the campaign, or with errLate
+	calls    chan func()     // from the tasks
+	busy     [tasks]bool
+	spent    spending
+	reserved time.Duration // for the busy tasks
+	held     []uint64      // the sorted indexes of the pending results that wait for their experiments
+	lessons  lessons
+	hasRest  bool // see addIfLast
+
+	shrinker *shrinker // nil without seed files
+	large    []Kept    // findings for the shrinker, and the further searches of later.go
+	current  Kept      // that it works on, while it is busy
+	began    time.Time // when the current search for a smaller case began
+	waiting  []waiting // violations of new kinds that wait for earlier runs
+	early    []Finding // findings that were kept before all earlier runs had ended
 
 	hits  [][]hit // by position in Findings: its first run, and those with other fingerprints; see further.go
 	usual fingerprint.Usual
@@ -49,7 +57,6 @@ type collector struct {
 	passing fingerprint.Passing // see rare.go
 	later   []Kept              // the results of further searches, for keepOriginals
 
-	spent    time.Duration    // see share
 	cheapest map[string]found // by identity: see noteCost
 
 	levels map[string]int // by identity: see queueMilder
@@ -76,33 +83,24 @@ const (
 	errorsMost  = 100
 )
 
-func newCollector(ctx context.Context, t *team) *collector {
+func newCollector(work context.Context, t *team) *collector {
 	c := &collector{
 		team: t, pending: make(map[uint64]result), kinds: make(map[string]int), working: t.config.Workers, journal: t.config.Journal,
 		levels:   make(map[string]int),
 		cheapest: make(map[string]found),
-		previews: newPreviews(),
+		previews: newPreviews(), work: work, calls: make(chan func()),
 		summary: &Summary{
 			Scenarios: t.config.Scenarios, Seeds: t.config.Seeds, Shard: t.config.Shard, Workers: t.config.Workers,
 			Totals: make([]Totals, len(t.config.Scenarios)), Known: t.config.Known.uses(t.begun), catalogue: t.config.Catalogue,
 		},
 	}
 	if t.config.Out != "" || t.config.Found != nil {
-		c.keeper = newKeeper(ctx, t)
+		c.keeper = newKeeper(t)
 	}
 	if t.config.Out != "" {
-		c.shrinker = newShrinker(ctx, t)
+		c.shrinker = newShrinker(work, t, func(k Kept) { c.calls <- func() { c.confirmed(k) } })
 	}
 	return c
-}
-
-func (c *collector) close() {
-	if c.keeper != nil {
-		close(c.keeper.in)
-	}
-	if c.shrinker != nil {
-		close(c.shrinker.in)
-	}
 }
 
 func (c *collector) collect(ctx context.Context) (*Summary, error) {
@@ -110,67 +108,25 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 	watch := time.NewTicker(t.watchEvery())
 	defer watch.Stop()
 	reported := t.begun
-	for c.working > 0 || c.keeping || len(c.queue) > 0 || c.shrinking || len(c.large) > 0 {
-		var in chan found
-		var next found
-		var out chan Kept
-		if c.keeper != nil {
-			out = c.keeper.out
-			if c.mayKeep() {
-				in, next = c.keeper.in, c.queue[c.nextToKeep()]
-			}
-		}
-		var shrink, confirmed, shrunk chan Kept
-		var large Kept
-		if c.shrinker != nil {
-			confirmed, shrunk = c.shrinker.confirmed, c.shrinker.out
-		}
-		search, limit := c.nextSearch()
-		if search >= 0 {
-			shrink, large = c.shrinker.in, c.searchAt(search, limit)
-		}
+	var isOverdue <-chan time.Time
+	for c.schedule(ctx); c.working > 0 || c.busy != [tasks]bool{}; c.schedule(ctx) {
 		select {
 		case r := <-t.results:
-			switch {
-			case r.wantsWorker:
-				w := &worker{team: t}
-				t.workers = append(t.workers, w)
-				c.working++
-				go w.work(ctx)
-			case r.left != nil:
-				t.workers = slices.DeleteFunc(t.workers, func(w *worker) bool { return w == r.left })
-				if c.working--; c.working == 0 {
-					c.addRest()
-				}
-			default:
+			if r.left == nil {
 				c.add(r)
-			}
-		case in <- next:
-			at := c.nextToKeep()
-			c.queue, c.keeping = slices.Delete(c.queue, at, at+1), true
-		case kept := <-out:
-			c.keeping = false
-			c.spent += kept.took
-			if kept.postponed != nil {
-				c.queue = append(c.queue, *kept.postponed)
-			} else if kept.isMilder {
-				c.reclassify(kept)
 			} else {
-				c.keep(kept)
+				c.leave(r.left)
 			}
-			t.slots.give(kept.slots)
-		case shrink <- large:
-			c.large = slices.Delete(c.large, search, search+1)
-			c.shrinking, c.current, c.began = true, large, time.Now()
-		case kept := <-confirmed:
-			c.confirmed(kept)
-		case kept := <-shrunk:
-			c.spent += kept.took
-			c.shrinking = false
-			c.shrunk(ctx, kept)
+		case call := <-c.calls:
+			call()
 		case <-interrupted: // the process may be killed before the current runs end
 			interrupted = nil
 			c.save()
+			if t.slots == nil { // the other systems have processes, which their runs can stop
+				isOverdue = time.After(abandon.Grace)
+			}
+		case <-isOverdue:
+			c.abandonRuns()
 		case now := <-watch.C:
 			t.awake.tick(now)
 			c.watch(ctx, t.awake.at(now))
@@ -193,12 +149,31 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 	return c.result()
 }
 
+func (c *collector) leave(w *worker) {
+	c.team.workers = slices.DeleteFunc(c.team.workers, func(other *worker) bool { return other == w })
+	c.working--
+}
+
+// abandonRuns gives up the runs of a core that have not stopped after an interrupt, because user code is in an endless loop.
+func (c *collector) abandonRuns() {
+	for _, w := range slices.Clone(c.team.workers) {
+		if current := w.run.Load(); current != 0 && w.run.CompareAndSwap(current, abandoned) {
+			run := c.team.runAt(current - 1)
+			c.add(result{index: current - 1, err: &RunError{Scenario: run.Scenario, Seed: run.Seed, Err: &sim.StoppedError{Where: placeOf(w.name)}}})
+			c.leave(w)
+		}
+	}
+	if c.busy[searching] {
+		c.busy[searching], c.large, c.summary.ShrinkCut = false, nil, true
+	}
+}
+
 // result completes the summary.
 func (c *collector) result() (*Summary, error) {
 	t, s := c.team, c.summary
 	s.correctClasses()
 	c.nameCheaperRuns()
-	s.ByPurpose = t.config.counter.counts()
+	s.ByPurpose = t.config.meter.total()
 	s.Wall = t.used()
 	s.Digest = c.digest.Sum()
 	s.Interrupted = t.cut.Load() && min(c.next, s.Runs+s.Refused.Count) < t.total
@@ -244,7 +219,6 @@ func (c *collector) watch(ctx context.Context, now time.Duration) {
 			t.stop.Store(true)
 		}
 		t.slots.give(1)
-		w.leaveSeat()
 		t.workers[i] = &worker{team: t}
 		go t.workers[i].work(ctx)
 	}
@@ -328,7 +302,10 @@ func (c *collector) add(r result) {
 		}
 		c.withdraw(r)
 		waits := r.index != c.next || r.isPreview
-		if _, known := c.kinds[findingIn(r.result)]; r.result.Verdict == scenarios.Violation && !known && waits {
+		if c.team.config.needsExperiments(r) {
+			at, _ := slices.BinarySearch(c.held, r.index)
+			c.held = slices.Insert(c.held, at, r.index)
+		} else if _, known := c.kinds[findingIn(r.result)]; r.result.Verdict == scenarios.Violation && !known && waits {
 			c.waiting = append(c.waiting, waiting{r.index, time.Now()})
 		}
 	}
@@ -337,9 +314,14 @@ func (c *collector) add(r result) {
 		return
 	}
 	c.pending[r.index] = c.replacePreview(r)
+	c.advance()
+}
+
+// advance adds up all results that are next in order.
+func (c *collector) advance() {
 	for {
 		r, ok := c.pending[c.next]
-		if !ok {
+		if !ok || slices.Contains(c.held, c.next) {
 			return
 		}
 		delete(c.pending, c.next)
@@ -348,9 +330,16 @@ func (c *collector) add(r result) {
 	}
 }
 
-// addRest adds up the results after a run that was dropped. A resumed campaign makes them again, so the journal must not
-// count them.
-func (c *collector) addRest() {
+// addIfLast waits until no run and no experiment can follow. It then adds up the results after a run that was dropped, or that an
+// interrupt has left without its experiments. A resumed campaign makes them again, so the journal must not count them.
+func (c *collector) addIfLast(ctx context.Context) {
+	if c.hasRest || c.working > 0 || c.busy[explaining] || len(c.experimentRequests(ctx)) > 0 {
+		return
+	}
+	if len(c.held) > 0 && ctx.Err() != nil {
+		c.team.cut.Store(true)
+	}
+	c.hasRest, c.held = true, nil
 	c.countPreviews()
 	if !c.summary.Stopped {
 		c.addUnended()
@@ -367,11 +356,9 @@ func (c *collector) addRest() {
 }
 
 func (c *collector) run(r result) Run {
-	k, seed := c.team.at(r.index)
-	return Run{
-		Scenario: c.summary.Scenarios[k], Seed: seed, Verdict: r.result.Verdict, Signature: r.result.Signature, Digest: r.result.Digest,
-		Identity: findingIn(r.result), Without: r.without,
-	}
+	run, res := c.team.runAt(r.index), r.result
+	run.Verdict, run.Signature, run.Digest, run.Identity, run.Without = res.Verdict, res.Signature, res.Digest, findingIn(res), r.without
+	return run
 }
 
 // findingIn returns the name of the finding for which a run counts, or "".
@@ -423,7 +410,7 @@ func (c *collector) sum(r result) {
 	k, _ := c.team.at(r.index)
 	res.Evidence.Outage.Scenario, res.Evidence.Outage.Seed = run.Scenario, run.Seed
 	s.Totals[k].Add(res)
-	countKnown(s.Known, run.Scenario, res)
+	countKnown(s.Known, run, res)
 	s.countHidden(run, res)
 	c.virtual += time.Duration(res.Virtual)
 	if n := len(s.Listed); n < c.team.config.KeepRuns && uint64(n) == s.Runs-1 { // a resumed list may be shorter
@@ -437,6 +424,11 @@ func (c *collector) sum(r result) {
 	if res.Verdict != scenarios.Violation {
 		return
 	}
+	if like := c.untriedLike(res); like != "" {
+		s.countUntried(run, like)
+		return
+	}
+	c.learn(res)
 	s.countAlso(run, res)
 	for _, f := range c.team.config.findingsOf(run, res) {
 		f.took = r.took
@@ -557,7 +549,7 @@ func (c *collector) progress() Progress {
 		return p
 	}
 	config, searches := &c.team.config, slices.Clone(c.large)
-	if c.shrinking {
+	if c.busy[searching] {
 		if searches = append(searches, c.current); !config.CountsRuns(c.current.Scenario) {
 			p.ShrinkMost = -min(time.Since(c.began), config.Shrink)
 		}

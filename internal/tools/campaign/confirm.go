@@ -41,11 +41,11 @@ func (s *shrinker) work(k Kept) Kept {
 		k.unsearched = true
 		return k
 	}
-	isLate := c.isShared(k.Scenario) && k.limit <= 0
+	isLate := k.limit == 0 && s.team.slots != nil // a run of a core takes no time, so it can still get its case from the journal
 	if isLate || k.Unconfirmed && s.ctx.Err() != nil {
 		k.unsearched = true
 		k.Unconfirmed = k.Unconfirmed && !k.searched
-		return s.repeatLate(k)
+		return k
 	}
 	s.team.slots.take(1)
 	defer s.team.slots.give(1)
@@ -56,7 +56,7 @@ func (s *shrinker) work(k Kept) Kept {
 		began := time.Now()
 		k = s.confirm(k)
 		k.took = time.Since(began)
-		s.confirmed <- k
+		s.confirmed(k)
 	}
 	if !k.later && !s.canShrink(k) {
 		k.unsearched = true
@@ -76,41 +76,20 @@ func (s *shrinker) work(k Kept) Kept {
 	return k
 }
 
-// lateParts divides Config.Time. The runs of repeatLate begin within one such part.
-const lateParts = 50
-
-// repeatLate makes only the second run of a finding that has got no time, to notice a server that is not deterministic.
-// The first such finding always gets that run.
-func (s *shrinker) repeatLate(k Kept) Kept {
-	if !k.Unconfirmed || s.ctx.Err() != nil || s.late > s.config.Time/lateParts {
-		return k
-	}
-	s.team.slots.take(1)
-	defer s.team.slots.give(1)
-	began := time.Now()
-	s.config.repeatRun(s.ctx, &k, k.Written.Case)
-	s.late += time.Since(began)
-	if k.Problem != nil {
-		k.Unconfirmed = false
-		s.confirmed <- k
-	}
-	return k
-}
-
-// timeLeft returns for how long so many workers may go on with a finding that has a limit.
+// timeLeft returns for how long so many workers may go on with a finding, or 0 for no limit.
 func (s *shrinker) timeLeft(k Kept, workers int) time.Duration {
-	return max(min((k.limit-k.took)/time.Duration(workers), time.Until(s.team.deadline)), time.Nanosecond)
+	if k.limit == unlimited {
+		return 0
+	}
+	return max(min((k.limit-k.took)/time.Duration(workers), s.team.untilEnd())-k.closing, time.Nanosecond)
 }
 
 // confirm repeats the run of a finding, and gives its case the form that survives edits.
 func (s *shrinker) confirm(k Kept) Kept {
-	c, limit := s.config, time.Duration(0)
-	if c.isShared(k.Scenario) {
-		limit = s.timeLeft(k, 1)
-	}
-	ctx, cancel := withLimit(s.ctx, limit)
+	ctx, cancel := withLimit(s.ctx, s.timeLeft(k, 1))
 	defer cancel()
-	k = c.fromCheaperRun(k)
+	k = s.config.fromCheaperRun(k)
+	c := s.config.repeating(s.ctx, k.Result)
 	work := c.owner.Begin(ctx, aboutSeed(k.Scenario, k.Seed), further.All)
 	defer work.End()
 	work.Count("confirming its failure", 0)
@@ -123,9 +102,8 @@ func (s *shrinker) confirm(k Kept) Kept {
 		return k
 	}
 	const mostRuns = 2*FewSimilar + 4 // with those that pin the case, and the short ones that measure when its cluster forms
-	counting := *c
-	counting.onRun = func() { work.Count("making similar runs", mostRuns) }
-	k.Written = counting.lasting(ctx, Written{Case: first.Case, Result: k.Result})
+	c.onRun = func() { work.Count("making similar runs", mostRuns) }
+	k.Written = c.lasting(ctx, Written{Case: first.Case, Result: k.Result})
 	if s.ctx.Err() != nil { // a resumed campaign completes the file
 		k.Unconfirmed, k.Written = true, first
 		return k
@@ -153,7 +131,7 @@ func (c *Config) fromCheaperRun(k Kept) Kept {
 	return other
 }
 
-// repeatRun gives a finding the result or the problem of its second run. It returns false if an interrupt has stopped that run.
+// repeatRun gives a finding the result or the problem of its second run. It returns false if ctx has stopped that run.
 func (c *Config) repeatRun(ctx context.Context, k *Kept, made *scenarios.Case) bool {
 	if c.NoSecondRun {
 		return true

@@ -12,12 +12,21 @@ import (
 	"raftsim/scenarios"
 )
 
-// failsWithRemark asks for a run on ext4 as real servers do.
+// failsWithRemark makes a run on ext4 as real servers do.
 func failsWithRemark(c scenarios.Task) bool {
-	if c.BeginRemarkRun != nil && !c.NoRemarks && c.Until == "" {
-		c.BeginRemarkRun()
+	if c.BeginRemarkRun != nil && !c.NoRemarks && c.Until == "" && c.BeginRemarkRun() && c.Stopwatch != nil {
+		c.Stopwatch.Trial()()
 	}
 	return true
+}
+
+type runCounts [purposes]uint64
+
+func runsIn(s *Summary) (all runCounts) {
+	for p, cost := range s.ByPurpose {
+		all[p] = cost.Runs
+	}
+	return all
 }
 
 func summaryOfCampaign(t *testing.T, c Config) *Summary {
@@ -33,8 +42,8 @@ func TestRunsByPurpose(t *testing.T) {
 	c := reseededConfig(t, failsWithRemark)
 	c.Seeds.Last, c.ShrinkRuns = 3, 10
 	s := summaryOfCampaign(t, c)
-	want := RunCounts{ForSeeds: 3, ForConfirming: 1, ForExt4: 1, ForPinning: 2, ForSimilar: FewSimilar + 2, ForShrinking: 11}
-	if s.ByPurpose != want {
+	want := runCounts{ForSeeds: 3, ForConfirming: 1, ForExperiments: 1, ForPinning: 2, ForSimilar: FewSimilar + 2, ForShrinking: 11}
+	if runsIn(s) != want {
 		t.Errorf("runs %v, want %v", s.ByPurpose, want)
 	}
 }
@@ -44,7 +53,7 @@ func TestAFindingWithoutTimeHasAFileThatReplays(t *testing.T) {
 	c.Time, c.ShrinkRuns = time.Nanosecond, 10
 	s := summaryOfCampaign(t, c)
 	file, err := Read(c.Catalogue, s.Kept[0].File)
-	if err != nil || !s.Kept[0].Unconfirmed || s.ByPurpose != (RunCounts{ForSeeds: 1, ForConfirming: 1, ForExt4: 1}) {
+	if err != nil || !s.Kept[0].Unconfirmed || runsIn(s) != (runCounts{ForSeeds: 1}) {
 		t.Fatalf("%v, runs %v", err, s.ByPurpose)
 	}
 	r, err := Replay(c.Catalogue, file, scenarios.RunOptions{}, 0)
@@ -80,7 +89,7 @@ func TestOneWorkerMakesOneRunAtATime(t *testing.T) {
 
 func TestASecondRunThatDiffersIsReported(t *testing.T) {
 	c := reseededConfig(t, func(c scenarios.Task) bool { return !c.Record })
-	for _, c.Time = range []time.Duration{0, time.Nanosecond} {
+	for _, c.Time = range []time.Duration{0, time.Hour} {
 		k := summaryOfCampaign(t, c).Kept[0]
 		if !errors.As(k.Problem, new(*DivergedError)) {
 			t.Errorf("time %v: the problem is %v", c.Time, k.Problem)
@@ -110,7 +119,7 @@ func TestStopAtWithoutShrinkingMakesNoFurtherRun(t *testing.T) {
 	c.StopAt = []string{summaryOfCampaign(t, c).Findings[0].Signature}
 	c.Out, c.Shrink, c.ShrinkRuns = t.TempDir(), 0, 0
 	s := summaryOfCampaign(t, c)
-	if k := s.Kept[0]; k.File == "" || !k.Unconfirmed || s.ByPurpose != (RunCounts{ForSeeds: 1}) {
+	if k := s.Kept[0]; k.File == "" || !k.Unconfirmed || runsIn(s) != (runCounts{ForSeeds: 1}) {
 		t.Errorf("file %q, unconfirmed %v, runs %v", k.File, k.Unconfirmed, s.ByPurpose)
 	}
 }

@@ -5,7 +5,6 @@ package campaign
 
 import (
 	"slices"
-	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/report/summary"
@@ -23,14 +22,14 @@ func (k *keeper) take(f found) Kept {
 		return Kept{postponed: &f}
 	case f.isMilder:
 		return k.keepMilder(f)
-	case k.ctx.Err() != nil && isCutShort(f.result): // a resumed campaign names it after its cause, so a journal would have it twice
+	case k.interrupted() != nil && isCutShort(f.result): // a resumed campaign names it after its cause, so a journal would have it twice
 		return k.keep(f)
 	}
 	return k.config.journal(k.keep(f))
 }
 
 func (k *keeper) needsOtherTests(f found) (test string, needs bool) {
-	if !f.isBehind || f.isMilder || f.isPostponed || isCostly(f.named()) || isPartial(f.result) {
+	if !f.isBehind || f.isMilder || f.isPostponed || isCostly(f.named()) || isPartial(f.result) || k.ctx.Err() != nil {
 		return "", false
 	}
 	c := k.config
@@ -62,28 +61,4 @@ func (k *keeper) keepInherited(f found, test string) Kept {
 		return kept
 	}
 	return k.config.write(kept)
-}
-
-// mayKeep reports whether the keeper gets a finding now. Only its experiments with Go tests can take much time.
-func (c *collector) mayKeep() bool {
-	if c.keeping || len(c.queue) == 0 {
-		return false
-	}
-	next := c.queue[c.nextToKeep()]
-	return c.team.config.diagnoserOf(next.Scenario) == nil || c.hasRoomFor(0) && c.seedsHaveHadTheirPart(runsOfChecks*next.took)
-}
-
-// runsOfChecks is about what the class and the seed file of a failing Go test take.
-const runsOfChecks = 20
-
-// seedsHaveHadTheirPart reports whether so much work on a failing Go test may begin. It need not wait for the slow tests.
-func (c *collector) seedsHaveHadTheirPart(work time.Duration) bool {
-	const unnoticed = time.Second
-	isSearchOver := c.working == 0 || c.team.last.haveBegun.Load()
-	return isSearchOver || c.spent+work < unnoticed || c.share().isDue(work)
-}
-
-// nextToKeep returns a position in the queue.
-func (c *collector) nextToKeep() int {
-	return max(0, slices.IndexFunc(c.queue, func(f found) bool { return !f.isPostponed }))
 }

@@ -29,20 +29,22 @@ func (t *team) endedAtKnown(scenario string, res *scenarios.Result) bool {
 	return slices.Contains(accepted.Known, res.Violations[0])
 }
 
-// knownIn has the known violations of a scenario. A run goes on after one, so the campaign need not make it again.
+// knownIn has the violations of a run that may be known. It goes on after one, so the campaign need not make it again.
 type knownIn struct {
-	team     *team
-	scenario string
+	team *team
+	run  Run
 }
 
 // Has implements contract.ViolationSet.
 func (k knownIn) Has(v checker.Violation) bool {
-	return k.team.endedAtKnown(k.scenario, &scenarios.Result{EndedEarly: true, InOrder: true, Violations: []checker.Violation{v}})
+	t, scenario := k.team, k.run.Scenario
+	mayHaveListedCause := k.run.Steering == "" && len(t.config.Known.causes(scenario, t.today)) > 0
+	return mayHaveListedCause || t.endedAtKnown(scenario, &scenarios.Result{EndedEarly: true, InOrder: true, Violations: []checker.Violation{v}})
 }
 
 // CaseOfRun is Case for a run of a campaign. With its result, the case also ends where that run did. res may be nil.
 func CaseOfRun(cat *scenarios.Catalogue, run Run, set []string, res *scenarios.Result) (*scenarios.Case, error) {
-	c, err := Case(cat, run.Scenario, run.Seed, set)
+	c, err := Case(cat, run.Scenario, run.Seed, run.Options(set))
 	if err == nil && res != nil && res.InOrder {
 		c.Options.Run.EarlyEnd = res.EndedEarly
 	}

@@ -282,7 +282,7 @@ reason = "y"`
 		now := time.Now()
 		k.Accept("mixed", res, now)
 		uses := k.uses(now)
-		countKnown(uses, "mixed", res)
+		countKnown(uses, Run{Scenario: "mixed"}, res)
 		if len(res.Violations) != tc.left || uses[0].Runs != tc.runs[0] || uses[1].Runs != tc.runs[1] {
 			t.Errorf("%v: %v are left, and the entries matched in %d and %d runs", tc.violations, res.Violations, uses[0].Runs, uses[1].Runs)
 		}

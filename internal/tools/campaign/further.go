@@ -47,7 +47,7 @@ func (c *collector) keepFurther(ctx context.Context) {
 	config := &c.team.config
 	if config.Time > 0 {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithDeadline(ctx, c.team.deadline)
+		ctx, cancel = context.WithTimeout(ctx, c.team.timeLeft())
 		defer cancel()
 	}
 	if slices.ContainsFunc(config.Scenarios, c.team.endsAtOnce) {
@@ -85,7 +85,7 @@ func (c *Config) writeFurther(ctx context.Context, h hit) (file string, err erro
 	if err != nil {
 		return "", err
 	}
-	file, err = Written{Case: made, Result: &h.Result}.Lasting(ctx, c.catalogueFor(ForPinning), c.Hang).Keep(c.Catalogue, c.Out, c.hints(h.Run.Scenario))
+	file, err = Written{Case: made, Result: &h.Result}.Lasting(ctx, c.repeating(ctx, &h.Result).catalogueFor(ForPinning), c.Hang).Keep(c.Catalogue, c.Out, c.hints(h.Run.Scenario))
 	if err != nil {
 		return "", &WriteError{Folder: c.Out, Err: err}
 	}

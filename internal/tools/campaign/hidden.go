@@ -9,7 +9,8 @@ import (
 )
 
 // countKnown adds a run to the counters of the entries. Call it after Accept.
-func countKnown(uses []KnownUse, scenario string, res *scenarios.Result) {
+func countKnown(uses []KnownUse, run Run, res *scenarios.Result) {
+	scenario := run.Scenario
 	for i := range uses {
 		u := &uses[i]
 		if u.Scenario != "" && u.Scenario != scenario {
@@ -18,7 +19,6 @@ func countKnown(uses []KnownUse, scenario string, res *scenarios.Result) {
 		if !u.follows(res.Known) {
 			continue
 		}
-		u.Tried++
 		matches := func(v checker.Violation) bool {
 			return u.covers(scenario, v, res.Known) && (u.With == "" || !slices.ContainsFunc(uses, func(o KnownUse) bool {
 				return o.With == "" && !o.Expired && o.Matches(scenario, v)
@@ -29,7 +29,11 @@ func countKnown(uses []KnownUse, scenario string, res *scenarios.Result) {
 			if !slices.ContainsFunc(res.Violations, matches) {
 				u.Covered++
 			}
+		} else if !u.Expired && run.IsSteeredPast(u.Finding) {
+			u.Steered++
+			continue
 		}
+		u.Tried++
 	}
 }
 

@@ -88,6 +88,9 @@ func (c *collector) count(r result) {
 	run := c.run(r)
 	run.Exemptions = r.result.Exemptions
 	shown := shownIn(c.summary.Known, run.Scenario, r.result)
+	if c.untriedLike(r.result) != "" { // it counts for no finding
+		shown = shown[1:]
+	}
 	if run.Without != "" { // a journal makes the case of a known finding from its seed alone, and that run hangs
 		shown = slices.DeleteFunc(shown, func(s Shown) bool { return s.Known != "" })
 	}

@@ -79,7 +79,7 @@ func TestResumeKeepsFailuresOfTheHarness(t *testing.T) {
 	if !Internal(err) || err.Error() != wantErr.Error() || len(got.Failures) != 1 || len(n.counted) != 20 {
 		t.Errorf("error %v, want %v; failures %v, counted %v", err, wantErr, got.Failures, n.counted)
 	}
-	got.Wall, got.Workers, got.Failures = want.Wall, want.Workers, want.Failures
+	got.Wall, got.Workers, got.Failures, got.ByPurpose = want.Wall, want.Workers, want.Failures, want.ByPurpose
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v\nwant %+v", got, want)
 	}

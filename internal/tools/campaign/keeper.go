@@ -41,6 +41,8 @@ type Kept struct {
 	Unconfirmed bool
 	// IsCheaper: the campaign has worked on this run, because it is shorter than the first one of its finding.
 	IsCheaper bool
+	// IsLate: Config.Time has left no time for a further run of the finding.
+	IsLate bool
 
 	// Small: the seed file of the smallest case with the same violation; "" if there is none.
 	Small  string
@@ -52,7 +54,6 @@ type Kept struct {
 	searched bool           // before the campaign was resumed, the search has had all its time
 	unsaved  error          // of Config.Journal
 	workers  int            // for a search that counts runs
-	slots    int            // the keeper hands them to the collector, because Config.Found can make a run for a log
 	later    bool           // it is for a further search, see CaseJournal
 	stored   *shrink.Result // with which that search begins; nil: with the run
 
@@ -62,8 +63,9 @@ type Kept struct {
 	unsearched         bool        // an interrupt or other searches have left no time for its search
 
 	// These times are sums over the workers.
-	limit   time.Duration // for the shrinker, if Config.isShared
-	took    time.Duration // in the keeper or the shrinker
+	limit   time.Duration // for the shrinker, from the budget
+	closing time.Duration // the part of it that writes the result of a search
+	took    time.Duration // in the shrinker
 	cheaper *found        // may be nil
 
 	replaces  *Written // the first form of Written, after a second run
@@ -72,11 +74,10 @@ type Kept struct {
 
 // keeper records findings while the workers continue.
 type keeper struct {
-	ctx    context.Context
-	config *Config
-	older  []string // names in the folder before the campaign
-	in     chan found
-	out    chan Kept
+	ctx         context.Context // of one task
+	interrupted func() error    // see team
+	config      *Config
+	older       []string // names in the folder before the campaign
 
 	classes map[string]summary.Class // by identity
 }
@@ -92,29 +93,22 @@ type found struct {
 	isPostponed bool          // see dependent.go
 }
 
-func newKeeper(ctx context.Context, t *team) *keeper {
+func newKeeper(t *team) *keeper {
 	c := &t.config
-	k := &keeper{ctx: ctx, config: c, in: make(chan found), out: make(chan Kept), classes: map[string]summary.Class{}}
+	k := &keeper{interrupted: t.interrupted, config: c, classes: map[string]summary.Class{}}
 	if c.Out != "" && c.Journal == nil { // a journal knows better, and the files may be from this campaign
 		entries, _ := os.ReadDir(c.Out) // it need not exist
 		for _, e := range entries {
 			k.older = append(k.older, e.Name())
 		}
 	}
-	go func() {
-		for f := range k.in {
-			needed := 1
-			if c.savesAtOnce(f.Scenario) {
-				needed = 0
-			}
-			t.slots.take(needed)
-			began := time.Now()
-			kept := k.take(f)
-			kept.took, kept.slots = time.Since(began), needed
-			k.out <- kept
-		}
-	}()
 	return k
+}
+
+// with returns the keeper for one task.
+func (k keeper) with(ctx context.Context) *keeper {
+	k.ctx = ctx
+	return &k
 }
 
 func (k *keeper) keep(f found) Kept {
@@ -137,8 +131,9 @@ func (k *keeper) keep(f found) Kept {
 	k.classes[f.Identity] = kept.Diagnosis.Class
 	repeats := f.Signature != signatureOfHang && !isPartial(f.result) && !isCostly(kept.Result)
 	work.Count("confirming its failure", 0)
-	if repeats && !f.isBehind {
-		c.repeatRun(k.ctx, &kept, made) // after an interrupt, the first run is enough
+	isLate := k.ctx.Err() != nil && c.diagnoserOf(f.Scenario) != nil // a run of a core takes no time
+	if repeats && !f.isBehind && !isLate {
+		c.repeating(k.ctx, f.result).repeatRun(k.ctx, &kept, made) // after an interrupt, the first run is enough
 	}
 	if c.Out == "" {
 		return kept

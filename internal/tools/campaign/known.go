@@ -77,6 +77,7 @@ type KnownUse struct {
 	// entries accept.
 	Runs    uint64
 	Tried   uint64 // runs that the entry applies to: of its scenario, and with the violation of With
+	Steered uint64 // further runs, which were made without its cause
 	Expired bool   // the entry had expired when the campaign began
 	// Covered is the part of Runs in which all matching violations were accepted. For an expired
 	// entry, another entry accepted them.

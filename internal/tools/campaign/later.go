@@ -108,7 +108,7 @@ func (s *shrinker) withLogs(k Kept) Kept {
 	if s.ctx.Err() != nil {
 		return k
 	}
-	cat, hang := s.config.catalogueFor(ForStore), s.config.Hang
+	cat, hang := s.config.catalogueFor(ForShrinking), s.config.Hang
 	if k.stored != nil {
 		original, err := Record(cat, k.stored.Case, hang)
 		if err != nil {
@@ -127,6 +127,6 @@ func (s *shrinker) lacks(k Kept) bool {
 	if err != nil {
 		return false
 	}
-	recorded, err := Guarded(c.catalogueFor(ForShrinking), made, scenarios.RunOptions{Record: true, RecordCalm: true}, c.Hang)
+	recorded, err := Guarded(c.repeating(s.ctx, k.Result).catalogueFor(ForShrinking), made, scenarios.RunOptions{Record: true, RecordCalm: true}, c.Hang)
 	return err == nil && c.Journal.(CaseJournal).Lacks(k.Run, recorded)
 }

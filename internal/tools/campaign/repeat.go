@@ -38,7 +38,7 @@ func (t *team) checkRepeat(ctx context.Context, r result) *RunError {
 	if _, isTaken := t.repeating.LoadOrStore(kindOfRun{name, r.result.Evidence.HadFaults()}, true); isTaken {
 		return nil
 	}
-	switch err := t.repeat(ctx, name, seed, r.result); {
+	switch err := t.repeat(ctx, t.runAt(r.index), r.result); {
 	case err == nil:
 		system.Repeated(r.result)
 	case errors.As(err, new(*sim.StoppedError)):
@@ -67,13 +67,13 @@ func (t *team) confirms(scenario string, res *scenarios.Result) bool {
 	return res.Verdict == scenarios.Violation && t.config.Out != "" && len(t.config.Known.Entries()) == 0
 }
 
-func (t *team) repeat(ctx context.Context, name string, seed uint64, first *scenarios.Result) error {
+func (t *team) repeat(ctx context.Context, run Run, first *scenarios.Result) error {
 	cat, hang := t.config.catalogueFor(ForChecks), t.config.Hang
-	c, err := Case(cat, name, seed, t.config.options(name))
+	c, err := Case(cat, run.Scenario, run.Seed, run.Options(t.config.options(run.Scenario)))
 	if err != nil {
 		return err
 	}
-	options := scenarios.RunOptions{Stop: untilDone{ctx}}
+	options := scenarios.RunOptions{Stop: untilDone{ctx}, NoCauses: true}
 	if len(first.Violations) > 0 { // known violations have decided when that run ended
 		if first, err = Guarded(cat, c, options, hang); err != nil {
 			return err

@@ -29,7 +29,8 @@ type state struct {
 	Usual    fingerprint.Usual
 	Passing  fingerprint.Passing
 	Searched []string
-	Spent    time.Duration // on findings
+	Spent    spending
+	Lessons  lessons
 }
 
 // savedError is a RunError as plain data. It keeps the types that decide about exit codes.
@@ -84,8 +85,8 @@ func (c *collector) state(used time.Duration) []byte {
 	t, s := c.team, c.summary
 	st := state{
 		Summary: *s, Next: c.next, Used: used, Today: t.today.Unix(), Digest: c.digest, Hits: c.hits, Usual: c.usual, Searched: c.searched,
-		Passing: c.passing, Spent: c.spent,
-		Complete: c.complete || c.working == 0 && !t.cut.Load(),
+		Passing: c.passing, Spent: c.spent, Lessons: c.lessons,
+		Complete: c.complete || c.working == 0 && len(c.held) == 0 && !t.cut.Load(),
 	}
 	for _, e := range s.Failures {
 		st.Failures = append(st.Failures, saveError(e.Scenario, e.Seed, e.Err))
@@ -159,7 +160,8 @@ func (c *collector) resume() error {
 	_, c.virtual = s.Work()
 	c.next, c.digest, c.errors, c.hits, c.searched, c.complete = st.Next, st.Digest, int(s.Failed), st.Hits, st.Searched, st.Complete
 	c.usual, c.passing = st.Usual, st.Passing
-	c.spent = st.Spent
+	c.spent, c.lessons = st.Spent, st.Lessons
+	c.setCauses(st.Lessons.Causes)
 	t.next.Store(st.Next)
 	t.before, t.today = st.Used, time.Unix(st.Today, 0)
 	t.stop.Store(st.Complete || s.Stopped || s.Failed >= errorsMost ||

@@ -24,24 +24,13 @@ type shrinker struct {
 	ctx       context.Context
 	team      *team
 	config    *Config
-	in        chan Kept
-	out       chan Kept
-	confirmed chan Kept                       // gets a finding with Kept.Unconfirmed after its second run, before out does
+	confirmed func(Kept)                      // gets a finding with Kept.Unconfirmed after its second run
 	hits      map[string]int                  // by identity: the searches of later hits
 	spent     map[summary.Class]time.Duration // see Kept.sharesTime
-	late      time.Duration                   // spent by repeatLate
 }
 
-func newShrinker(ctx context.Context, t *team) *shrinker {
-	s := &shrinker{ctx: ctx, team: t, config: &t.config, in: make(chan Kept), out: make(chan Kept), hits: map[string]int{}}
-	s.confirmed = make(chan Kept)
-	s.spent = map[summary.Class]time.Duration{}
-	go func() {
-		for k := range s.in {
-			s.out <- s.work(k)
-		}
-	}()
-	return s
+func newShrinker(ctx context.Context, t *team, confirmed func(Kept)) *shrinker {
+	return &shrinker{ctx: ctx, team: t, config: &t.config, confirmed: confirmed, hits: map[string]int{}, spent: map[summary.Class]time.Duration{}}
 }
 
 // CountsRuns reports whether ShrinkRuns, and not Shrink, bounds the searches in a scenario.
@@ -64,15 +53,6 @@ func (s *shrinker) canShrink(k Kept) bool {
 	return s != nil && k.File != "" && k.Problem == nil && k.Signature != signatureOfHang && (s.config.Shrink > 0 || s.config.CountsRuns(k.Scenario))
 }
 
-// searchWorkers returns the workers of a search that begins now. It takes only half of them if the runs of the
-// campaign may outlast it.
-func (c *collector) searchWorkers() int {
-	if c.hasManySeedsLeft() {
-		return (c.team.cores + 1) / 2
-	}
-	return c.team.cores
-}
-
 func (s *shrinker) shrink(k Kept) Kept {
 	c := s.config
 	limit := c.Shrink
@@ -89,8 +69,8 @@ func (s *shrinker) shrink(k Kept) Kept {
 	if c.CountsRuns(k.Scenario) {
 		limit = 0
 	}
-	if c.isShared(k.Scenario) {
-		limit = min(cmp.Or(limit, math.MaxInt64), s.timeLeft(k, k.workers))
+	if left := s.timeLeft(k, k.workers); left > 0 {
+		limit = min(cmp.Or(limit, math.MaxInt64), left)
 	}
 	whole, config, cancel := s.limited(k, limit)
 	defer cancel()
@@ -103,8 +83,8 @@ func (s *shrinker) shrink(k Kept) Kept {
 		}
 		return k
 	}
-	unhalted := *c // an interrupt must not lose the smaller case, which needs one more run
-	unhalted.halt = nil
+	unhalted := *c // an interrupt or the end of the time must not lose the smaller case, which needs two short runs
+	unhalted.isLate = nil
 	write := func(found []*shrink.Result) {
 		if found = s.withCause(config.Catalogue, k, found); len(found) > 0 {
 			found[len(found)-1] = count(found[len(found)-1])

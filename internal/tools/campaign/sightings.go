@@ -41,10 +41,10 @@ func isUnnamed(res *scenarios.Result) bool {
 // sight takes the result so far of a run. The first violation is the new one, and without has the Go tests that the run leaves out.
 func (t *team) sight(index uint64, without string, res *scenarios.Result) (first Kept, isNew bool) {
 	c, s := &t.config, &t.sightings
-	scenario, seed := t.at(index)
 	v, _ := res.Primary()
 	var k sighting
-	k.Run = Run{Scenario: c.Scenarios[scenario], Seed: seed, Verdict: res.Verdict, Signature: res.Signature, Identity: findingIn(res), Without: without}
+	k.Run = t.runAt(index)
+	k.Verdict, k.Signature, k.Identity, k.Without = res.Verdict, res.Signature, findingIn(res), without
 	k.Result, k.Cause, k.Unconfirmed = res, v.Cause, true
 	s.mutex.Lock()
 	defer s.mutex.Unlock()

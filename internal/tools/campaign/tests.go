@@ -121,8 +121,11 @@ func (k *keeper) diagnose(f found, made *scenarios.Case, work *further.Work) (d 
 	ctx, cancel := withLimit(k.ctx, hangsOfDiagnosis*k.config.Hang)
 	defer cancel()
 	d, alone = tests.Diagnose(made, f.named(), untilDoneOrLate{Work: work, ctx: ctx})
-	if d.IsCutShort && work.IsLate() {
+	switch {
+	case d.IsCutShort && work.IsLate():
 		d.Reason = "--experiments " + k.config.Experiments.String() + " has cut the experiments short"
+	case d.IsCutShort && k.ctx.Err() != nil && k.interrupted() == nil:
+		d.Reason = "--time has cut the experiments short"
 	}
 	return d, alone
 }
@@ -181,7 +184,7 @@ func (c *collector) queueMilder(f found, first Run) {
 func (k *keeper) keepMilder(f found) Kept {
 	kept, before := Kept{Finding: f.Finding, isMilder: true}, k.classes[f.Identity]
 	made, err := CaseOfRun(k.config.Catalogue, f.Run, k.config.Set, f.result)
-	if err != nil || !needsDelays(before) || f.Signature == signatureOfHang || isPartial(f.result) {
+	if err != nil || !needsDelays(before) || f.Signature == signatureOfHang || isPartial(f.result) || k.ctx.Err() != nil {
 		return kept
 	}
 	ctx, cancel := withLimit(k.ctx, hangsOfDiagnosis*k.config.Hang)

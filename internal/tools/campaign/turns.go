@@ -53,6 +53,13 @@ func gcd(a, b uint64) uint64 {
 	return a
 }
 
+// runAt returns what is known about run i before it is made.
+func (t *team) runAt(i uint64) Run {
+	scenario, seed := t.at(i)
+	name := t.config.Scenarios[scenario]
+	return Run{Scenario: name, Seed: seed, Steering: t.config.SteeringOf(name, seed, t.today)}
+}
+
 // at returns the scenario and the seed of run i. Each scenario takes its seeds in their order.
 func (t *team) at(i uint64) (scenario int, seed uint64) {
 	n := uint64(len(t.turns))

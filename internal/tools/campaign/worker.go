@@ -27,11 +27,7 @@ type worker struct {
 	late atomic.Uint64 // index plus 1 of the last run that was asked to stop
 	name string        // name of its goroutine; set before the first run
 
-	// These are for experiments.go. Only hasSeat is also for the collector.
-	index      uint64 // of the current run
-	isReplaced bool
-	lacksTrial bool // the current run has not got all its further runs
-	hasSeat    atomic.Bool
+	index uint64 // of the current run; not for the collector
 }
 
 // stopper is the sim.Stopper of one run. A request that comes after the end of the run does not stop
@@ -53,11 +49,11 @@ const abandoned = math.MaxUint64
 func (w *worker) work(ctx context.Context) {
 	t := w.team
 	cat := t.config.catalogueFor(ForSeeds).Supervised(func(made *scenarios.Case, res *scenarios.Result) contract.Trials {
-		return w.beginTrials(ctx, w.index, made, res)
+		return w.beginTrials(ctx, made, res)
 	})
 	runner := scenarios.NewRunner(cat)
 	w.name = goroutineName()
-	for !w.isReplaced {
+	for {
 		t.slots.take(1)
 		j, ok := t.take(ctx)
 		if !ok {
@@ -65,7 +61,7 @@ func (w *worker) work(ctx context.Context) {
 			break
 		}
 		index := j.index
-		w.index, w.lacksTrial = index, false
+		w.index = index
 		scenario, _ := t.at(index)
 		isBuilt := t.awaitBuild(scenario)
 		if !isBuilt {
@@ -121,15 +117,15 @@ func (w *worker) makeOrEnd(ctx context.Context, runner *scenarios.Runner, j job)
 func (w *worker) make(ctx context.Context, runner *scenarios.Runner, index uint64) (*scenarios.Result, *RunError) {
 	c := &w.team.config
 	k, seed := w.team.at(index)
-	name := c.Scenarios[k]
+	name, run := c.Scenarios[k], w.team.runAt(index)
 	res, err := protect(func() (*scenarios.Result, error) {
-		made, err := Case(c.Catalogue, name, seed, c.options(name))
+		made, err := Case(c.Catalogue, name, seed, run.Options(c.options(name)))
 		if err != nil {
 			return nil, &caseError{err}
 		}
 		// A case that is kept gets its remarks from its second run.
 		o := scenarios.RunOptions{Stop: stopper{worker: w, run: index + 1}, NoRemarks: !c.Known.readsDetails()}
-		o.Expected = knownIn{w.team, name}
+		o.Expected, o.TracesLosses = knownIn{w.team, run}, c.Known.hasSymptoms(name, w.team.today)
 		res, err := runner.Run(made, o)
 		if err != nil || !w.team.endedAtKnown(name, res) {
 			return res, err
@@ -140,7 +136,7 @@ func (w *worker) make(ctx context.Context, runner *scenarios.Runner, index uint6
 		return runner.Run(made, o)
 	})
 	dropped := cmp.Or(ctx.Err(), w.team.interrupted()) != nil && w.late.Load() != index+1
-	if err == nil && ctx.Err() != nil && (w.lacksTrial || isCutShort(res)) { // a resumed campaign must make the experiment
+	if err == nil && ctx.Err() != nil && isCutShort(res) { // a resumed campaign must make the experiments
 		err, dropped = &sim.StoppedError{Steps: res.Steps, At: res.Virtual, Where: "the experiments with its failure", Recorded: res.Recorded}, true
 	}
 	if stopped, ok := errors.AsType[*sim.StoppedError](err); ok && !dropped {

@@ -1,0 +1,100 @@
+//go:build linux && amd64
+
+package cluster
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"raftsim/internal/check/names"
+	"raftsim/internal/run/contract"
+	"raftsim/internal/run/further"
+	"raftsim/scenarios"
+)
+
+// trialCounter implements scenarios.RunObserver and contract.Stopwatch.
+type trialCounter struct {
+	further.Halt
+	trials int
+}
+
+func (c *trialCounter) Start() contract.Stopwatch { return c }
+func (c *trialCounter) Stop()                     {}
+
+func (c *trialCounter) Trial() (end func()) {
+	c.trials++
+	return func() {}
+}
+
+// withLeads makes a run that gets only the trials which decide its verdict.
+func withLeads(t *testing.T, cat *scenarios.Catalogue, c *scenarios.Case, leads contract.Leads) (r trial, trials int) {
+	t.Helper()
+	counter := new(trialCounter)
+	cat = cat.Observed(counter).Supervised(func(*scenarios.Case, *scenarios.Result) contract.Trials {
+		work := new(further.Owner).Begin(t.Context(), "", further.Off)
+		work.Given = leads
+		return work
+	})
+	r.Result = mustRun(t, scenarios.NewRunner(cat), c, scenarios.RunOptions{NoRemarks: true})
+	return r, counter.trials
+}
+
+func TestAListedSyncCostsOneTrialOrNone(t *testing.T) {
+	lines := append(slices.Clone(writesAndDeletes), lossOfPower)
+	v, _ := withBugs(t, "rename", lines...).Primary()
+	listed := []names.Entry{{Finding: lostRename, Version: names.Version, Limits: names.LimitsOf(v)}}
+	otherPath := []names.Entry{{Finding: lostRename, Version: names.Version, Limits: names.Limits{Callers: []string{"main.other < main.main"}}}}
+	for _, c := range []struct {
+		name, bugs      string
+		listed, steered []names.Entry
+		trials          int
+		fails, isKnown  bool
+	}{
+		{name: "the listed bug", bugs: "rename", listed: listed, trials: 1, fails: true, isKnown: true},
+		{name: "another bug", bugs: "rename forgets", listed: listed, trials: 1, fails: true},
+		{name: "another path to the call", bugs: "rename", listed: otherPath, trials: 1, fails: true},
+		{name: "steered", bugs: "rename", listed: listed, steered: listed},
+		{name: "steered, with another bug", bugs: "rename forgets", listed: listed, steered: listed, fails: true},
+		{name: "steered past another path", bugs: "rename", listed: otherPath, steered: otherPath, fails: true},
+	} {
+		cat, made := caseWithBugs(t, plainClient, c.bugs, lines...)
+		made.Options.Run.SteerPast = names.Steering(c.steered)
+		r, trials := withLeads(t, cat, made, contract.Leads{Listed: c.listed})
+		found, fails := r.Primary()
+		if fails != c.fails || trials != c.trials || fails && c.listed[0].Covers(found) != c.isKnown {
+			t.Errorf("%s: %q after %d trials", c.name, r.findings(), trials)
+		}
+	}
+}
+
+func TestAKnownHangNeedsNoLongTrial(t *testing.T) {
+	const polls, other = "LIVE/" + names.RuleNoExit + ": an endless wait in main.poll", "LIVE/" + names.RuleNoExit + ": an endless wait in main.other"
+	entries := func(name string) []names.Entry { return names.SteeredPast([]string{name}) }
+	const withCalm = 2 // one trial shows what the signal means
+	for _, c := range []struct {
+		name, how string
+		leads     contract.Leads
+		steered   []string
+		trials    int
+		want      scenarios.Verdict
+	}{
+		{name: "listed", how: "starts-poller", leads: contract.Leads{Listed: entries(polls)}, trials: withCalm, want: scenarios.Violation},
+		{name: "another one is listed", how: "starts-poller", leads: contract.Leads{Listed: entries(other)}, trials: withCalm + 1, want: scenarios.Violation},
+		{name: "a long job beside it", how: "counts-down", leads: contract.Leads{Listed: entries(polls)}, trials: withCalm + 1},
+		{name: "steered", how: "starts-poller", steered: []string{polls}},
+		{name: "steered past another one", how: "starts-poller", steered: []string{other}, trials: withCalm, want: scenarios.Violation},
+		{name: "untried", how: "starts-poller", leads: contract.Leads{Shown: entries(polls), SkipsShownHangs: true}, want: scenarios.Inconclusive},
+	} {
+		s := systemOf(t, "stop:"+c.how)
+		cat := catalogueOf(t, s)
+		file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, 2*time.Second, termN1)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		file.Case.Options.Run.SteerPast = c.steered
+		if r, trials := withLeads(t, cat, file.Case, c.leads); r.Verdict != c.want || trials != c.trials {
+			t.Errorf("%s: %v %q after %d trials", c.name, r.Verdict, r.findings(), trials)
+		}
+	}
+}

@@ -1,0 +1,182 @@
+package experiments
+
+// Most failures repeat a bug that has been explained. So a failure with the symptom of such a cause first gets one trial without
+// it. If the whole run then passes, it has that cause. Two bugs can share a symptom, so the symptom alone only selects the trial.
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/internal/check/names"
+	"raftsim/internal/engine/linux/files"
+	"raftsim/sim"
+)
+
+// suspicion is the result of those trials.
+type suspicion uint8
+
+const (
+	cleared suspicion = iota // the run has a failure that none of the suspects can explain
+	confirmed
+	unclear // only the whole experiments can tell
+)
+
+// suspectSearch makes the trials for one run.
+type suspectSearch struct {
+	series
+	failures []Shown // that no entry covers yet, the earliest first
+}
+
+// blame gives a violation a cause.
+type blame func(*checker.Violation)
+
+// trySuspects tries the causes on the known list, and then those of earlier failures.
+func (r *Run) trySuspects() error {
+	mayHaveCause := len(r.PowerLosses) > 0 || len(r.Held) > 0 || r.HadWrongClock
+	if len(r.Outcome.Violations) == 0 || !mayHaveCause || !r.looksForCauses() {
+		return nil
+	}
+	leads := r.leads()
+	failures := slices.DeleteFunc(r.Date(r.Outcome.Violations), func(v Shown) bool { return slices.Contains(leads.Known, names.Listed(v.Identity())) })
+	slices.SortStableFunc(failures, func(a, b Shown) int { return cmp.Compare(a.at, b.at) })
+	r.isCovered = len(failures) == 0
+	s := &suspectSearch{series: r.newSeries("trying a known cause", 1+len(leads.Listed)+len(leads.Shown), math.MaxInt64), failures: failures}
+	s.config.Expected, s.isDeciding = nil, true
+	result := s.check(leads.Listed)
+	r.hasCause, r.isDeciding = result == confirmed, result == unclear
+	if hadExperiments := r.Cache.load(r.cacheKey()) != nil; result == cleared && !hadExperiments {
+		s.isDeciding = false
+		r.hasCause = s.check(leads.Shown) == confirmed
+	}
+	return s.err
+}
+
+// check gives the failures one of some causes, if that is confirmed.
+func (s *suspectSearch) check(causes []names.Entry) suspicion {
+	suspects := slices.DeleteFunc(slices.Clone(causes), func(e names.Entry) bool {
+		return names.IsHang(e.Finding) || e.IsSteeredPast(s.config.SteerPast)
+	})
+	// True clocks take away other bugs too, so only a failure with the symptom of such a cause gets them.
+	removed := slices.DeleteFunc(slices.Clone(suspects), func(e names.Entry) bool { return names.NeedsClock(e.Finding) && !s.mayExplain(e) })
+	if !slices.ContainsFunc(removed, s.mayExplain) {
+		return cleared
+	}
+	t := s.tryWithout(removed...)
+	keepsSuspect := s.run.HadWrongClock && Steering(suspects).HasTrueClocks() && !Steering(removed).HasTrueClocks()
+	if slices.ContainsFunc(s.failures, t.has) && !keepsSuspect {
+		return cleared
+	}
+	if !t.passes() {
+		return unclear
+	}
+	met := slices.DeleteFunc(removed, func(e names.Entry) bool { return s.blameOf(e, t) == nil })
+	for _, e := range met {
+		if !s.isCoveredAfter(s.blameOf(e, t), suspects) {
+			continue
+		}
+		if len(met) == 1 || s.tryWithout(e).passes() {
+			s.apply(s.blameOf(e, t))
+			return confirmed
+		}
+	}
+	return unclear
+}
+
+func (t tried) passes() bool { return t.hasVerdict && len(t.shows) == 0 }
+
+func (s *suspectSearch) tryWithout(causes ...names.Entry) tried {
+	own := s.config.SteerPast
+	defer func() { s.config.SteerPast = own }()
+	s.config.SteerPast = slices.Concat(own, names.Steering(causes))
+	return s.repeat(Change{Syncs: &SyncTrial{until: sim.Never}})
+}
+
+// mayExplain reports whether some failure has a symptom of a cause, and follows a fault that the cause needs.
+func (s *suspectSearch) mayExplain(e names.Entry) bool {
+	return slices.ContainsFunc(s.failures, func(v Shown) bool {
+		if names.IsMissingSync(e.Finding) {
+			hasSymptom := slices.Contains(e.Symptoms, names.Symptom(v.Violation)) || slices.Contains(e.Symptoms, s.symptomOf(v.Violation))
+			return s.run.lossesBefore(v) > 0 && (e.Symptoms == nil || hasSymptom)
+		}
+		give := s.blameOfFault(e, v)
+		if give == nil {
+			return false
+		}
+		give(&v.Violation)
+		return e.Covers(v.Violation)
+	})
+}
+
+func (s *suspectSearch) symptomOf(v checker.Violation) string {
+	return symptomAmong(v, s.run.Outcome.Violations)
+}
+
+// blameOf returns nil unless the run has met a cause before its first failure. t is a trial without that cause.
+func (s *suspectSearch) blameOf(e names.Entry, t tried) blame {
+	first := s.failures[0]
+	if !names.IsMissingSync(e.Finding) {
+		return s.blameOfFault(e, first)
+	}
+	var found *cause
+	isSeen := map[callSite]bool{}
+	for _, loss := range slices.Backward(t.losses) {
+		for i, lacksSync := range first.lackSyncs(loss.steered) {
+			call := loss.steered[i]
+			if loss.at > first.at || !lacksSync || isSeen[siteOfCall(call)] {
+				continue
+			}
+			isSeen[siteOfCall(call)] = true
+			found = t.withCall(found, e, call, loss)
+		}
+	}
+	if found == nil {
+		return nil
+	}
+	return func(v *checker.Violation) {
+		found.Trials = s.trials
+		found.blame(v, s.symptomOf(*v))
+	}
+}
+
+// withCall adds a lost call to a cause, if the entry means it. The cause is nil before the first such call.
+func (t *SyncTrial) withCall(c *cause, e names.Entry, call *files.Call, loss powerLoss) *cause {
+	if !t.isCallOf(e, call) {
+		return c
+	}
+	if c == nil {
+		c = &cause{MissingSync: t.missingSync(call, loss)}
+	}
+	t.addCaller(c, call.Caller)
+	return c
+}
+
+// blameOfFault is blameOf for a race or a wrong clock, and for any failure.
+func (s *suspectSearch) blameOfFault(e names.Entry, v Shown) blame {
+	if names.NeedsClock(e.Finding) && s.run.HadWrongClock {
+		return blameClocks
+	}
+	for _, held := range slices.Backward(s.run.heldBefore(v)) {
+		if names.Race(held.Gap.Function()) == e.Finding {
+			return func(v *checker.Violation) { names.SetRace(v, raceOf(held)) }
+		}
+	}
+	return nil
+}
+
+// isCoveredAfter reports whether the entries cover all failures once these have a cause.
+func (s *suspectSearch) isCoveredAfter(give blame, entries []names.Entry) bool {
+	return !slices.ContainsFunc(s.failures, func(v Shown) bool {
+		give(&v.Violation)
+		return !slices.ContainsFunc(entries, func(e names.Entry) bool { return e.Covers(v.Violation) })
+	})
+}
+
+func (s *suspectSearch) apply(give blame) {
+	for i, v := range s.run.Outcome.Violations {
+		if slices.ContainsFunc(s.failures, func(failure Shown) bool { return failure.Violation == v }) {
+			give(&s.run.Outcome.Violations[i])
+		}
+	}
+}
