@@ -140,7 +140,7 @@ func (a *app) shrinkFile(ctx context.Context, path string, file *scenarios.SeedF
 	defer done()
 	_, _ = abandon.After(ctx, func() (string, error) { return a.Catalogue().BuildOf(file.Case) }) // --time is not for builds; a run reports the error
 	limits := newShrinkTime(f.time)
-	defer a.Substitute(limits.supervised(ctx, a.Catalogue()))()
+	defer a.Substitute(limits.supervised(ctx, a.Catalogue(), file.Expect.Cause))()
 	f.hang = a.HangFor(file, f.hang)
 	from, search, err := a.firstRun(ctx, path, file, limits, f)
 	if ctx.Err() != nil {

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"raftsim/internal/check/names"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/further"
 	"raftsim/scenarios"
@@ -56,18 +57,21 @@ func (t *shrinkTime) until(ctx context.Context, percent int64) (context.Context,
 	return context.WithTimeout(ctx, t.left(percent))
 }
 
-// supervised returns a catalogue whose experiments end with their part of the time, or with ctx.
-func (t *shrinkTime) supervised(ctx context.Context, cat *scenarios.Catalogue) *scenarios.Catalogue {
+// supervised returns a catalogue whose experiments end with their part of the time, or with ctx. They try the cause
+// of the seed file first, unless that is "".
+func (t *shrinkTime) supervised(ctx context.Context, cat *scenarios.Catalogue, cause string) *scenarios.Catalogue {
 	owner := new(further.Owner)
 	return cat.Supervised(func(*scenarios.Case, *scenarios.Result) contract.Trials {
 		t.firstTrial.CompareAndSwap(0, int64(time.Since(t.begun)))
 		limit := further.All
-		if left := t.left(t.experimentsEnd.Load()); t.whole > 0 && left > 0 {
-			limit = further.Limit(left)
-		} else if t.whole > 0 {
-			limit = further.Off
+		if t.whole > 0 {
+			limit = further.Within(t.left(t.experimentsEnd.Load()))
 		}
-		return owner.Begin(ctx, "", limit)
+		work := owner.Begin(ctx, "", limit)
+		if cause != "" {
+			work.Given.Shown = []names.Entry{{Finding: cause, Version: names.Version}}
+		}
+		return work
 	})
 }
 

@@ -315,7 +315,7 @@ const ownName = "THIS-FILE"
 // add stores a case for this night and build. res is its recorded result, or nil. A case that cannot be made, or
 // whose run does not show the finding, is an omission, and its ID stays "".
 func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
-	cat := s.config.Catalogue
+	cat := s.catalogueFor(c.Identity)
 	if res == nil {
 		res, err = abandon.After(s.ctx, func() (*scenarios.Result, error) { return campaign.Record(cat, c.made, s.config.Hang) })
 		if hang, ok := errors.AsType[*campaign.HangError](err); ok {

@@ -70,7 +70,7 @@ func (s *Shard) violationsOf(c store.Case) []checker.Violation {
 	if err != nil {
 		return nil
 	}
-	replayed, err := s.run(file)
+	replayed, err := s.run(file, c.Identity)
 	if err != nil {
 		return nil
 	}

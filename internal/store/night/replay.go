@@ -62,6 +62,9 @@ func (s *Shard) Replay(tell func(Replayed)) error {
 	defer s.keeping.Unlock()
 	defer s.handOver()
 	cases := s.cases()
+	for _, c := range cases {
+		s.causes = withCause(s.causes, c.Identity)
+	}
 	for _, r := range s.last.Replays {
 		tell(s.recall(r, cases))
 	}
@@ -225,7 +228,7 @@ func (s *Shard) replay(r *Replayed) error {
 		r.Unbuilt = true
 		return err
 	}
-	replayed, err := s.run(file)
+	replayed, err := s.run(file, r.Identity)
 	if err != nil {
 		return err
 	}
@@ -233,7 +236,7 @@ func (s *Shard) replay(r *Replayed) error {
 	_, asStored := violationOf(replayed.Result, r.Identity)
 	if res := replayed.Result; res.EndedEarly && (!asStored || s.beginsKnown(r.Scenario, res)) {
 		file.Case.Options.Run.EarlyEnd = false // the rest of the run may have the finding, or one that counts
-		if replayed, err = s.run(file); err != nil {
+		if replayed, err = s.run(file, r.Identity); err != nil {
 			return err
 		}
 		s.rename(r, file, replayed.Result)
@@ -309,12 +312,12 @@ func (s *Shard) rename(r *Replayed, file *scenarios.SeedFile, res *scenarios.Res
 	s.tally.Add(&store.Tally{Before: past, Earlier: past})
 }
 
-// run replays a seed file. A run that hangs is a violation.
-func (s *Shard) run(file *scenarios.SeedFile) (*campaign.Replayed, error) {
+// run replays the seed file of a finding. A run that hangs is a violation.
+func (s *Shard) run(file *scenarios.SeedFile, identity string) (*campaign.Replayed, error) {
 	ctx, stop := context.WithCancel(s.ctx)
 	defer stop() // a run that hangs must not keep its core
 	replayed, err := abandon.After(s.ctx, func() (*campaign.Replayed, error) {
-		return campaign.Replay(s.config.Catalogue, file, scenarios.RunOptions{Stop: stopper{ctx}}, s.config.Hang)
+		return campaign.Replay(s.catalogueFor(identity), file, scenarios.RunOptions{Stop: stopper{ctx}}, s.config.Hang)
 	})
 	if hang, ok := errors.AsType[*campaign.HangError](err); ok {
 		return &campaign.Replayed{Outcome: campaign.Different, Result: hang.Result()}, nil

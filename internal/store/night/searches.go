@@ -99,7 +99,7 @@ func (s *Shard) findMoved(r *Replayed) bool {
 		return false
 	}
 	res, err := abandon.After(s.ctx, func() (*scenarios.Result, error) {
-		return campaign.Guarded(s.config.Catalogue, found.Case, scenarios.RunOptions{}, s.config.Hang)
+		return campaign.Guarded(s.catalogueFor(r.Identity), found.Case, scenarios.RunOptions{}, s.config.Hang)
 	})
 	if err != nil {
 		s.omit(PartSimilar, r.Identity, err)
@@ -173,7 +173,7 @@ func (s *Shard) searchFor(r *Replayed) shrink.Config {
 	if system, _ := s.config.Catalogue.Describe(r.Scenario); system.EndsEarly {
 		whole.Options.Run.EarlyEnd = false // another violation could end a similar run
 	}
-	c := shrink.Config{Catalogue: s.config.Catalogue, Case: &whole, Signature: signature, Identity: identity, Runs: s.Similar, Workers: s.config.Workers}
+	c := shrink.Config{Catalogue: s.catalogueOfSearches(), Case: &whole, Signature: signature, Identity: identity, Runs: s.Similar, Workers: s.config.Workers}
 	if shrink.Reseeds(c.Catalogue, r.Scenario) {
 		c.Runs = shrink.RunsFor(r.before)
 		if r.Stored.IsFurther() || s.Similar == 0 {

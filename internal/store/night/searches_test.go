@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/names"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/store"
 	"raftsim/internal/tools/campaign"
@@ -199,4 +200,54 @@ func TestNoRunBeginsAfterTheEndOfANight(t *testing.T) {
 			}
 		}
 	})
+}
+
+// asking is costly with a missing sync, which one trial names if the run has that lead, and otherwise fifty.
+type asking struct {
+	costly
+	trials *int
+}
+
+func (a asking) NewWorld() scenarios.World { return a }
+
+func (a asking) Run(v *sim.Vocabulary, task scenarios.Task) (*contract.Outcome, error) {
+	const cause = names.RuleMissingSync + ": the rename in main.put"
+	o, err := a.costly.Run(v, task)
+	if task.Until != "" || task.NoCauses || task.BeginTrials == nil {
+		return o, err
+	}
+	trials, needed := task.BeginTrials(o), 50
+	defer trials.End()
+	if slices.ContainsFunc(trials.Leads().Shown, func(e names.Entry) bool { return e.Finding == cause }) {
+		needed = 1
+	}
+	*a.trials += needed
+	o.Violations[0].MissingSync.Identity = cause
+	return o, err
+}
+
+func TestTheReplayOfACauseTriesThatCauseFirst(t *testing.T) {
+	dir, trials := t.TempDir(), 0
+	register := catalogue(t, "register", "").Scenarios()[0]
+	register.Protocol = asking{costly{register.Protocol, &series{tonight: plannedNight{failsAlways: true}}}, &trials}
+	cat, err := scenarios.NewCatalogue(register)
+	must(t, err)
+	for i, night := range []string{"a", "b"} {
+		c := campaign.Config{Catalogue: cat, Scenarios: []string{"register"}, Seeds: campaign.Range{First: 1, Last: 1}, Workers: 1, Out: t.TempDir()}
+		shard, err := Open(t.Context(), &c, Options{Dir: dir, Night: night, Build: night, Now: time.Now(), Every: time.Hour, Hints: func(string) campaign.Hints { return campaign.Hints{} }})
+		must(t, err)
+		defer shard.Close()
+		reproduced := 0
+		trials = 0
+		must(t, shard.Replay(func(r Replayed) {
+			if r.Outcome == store.Reproduced {
+				reproduced++
+			}
+		}))
+		if reproduced != i || trials != i {
+			t.Errorf("night %s: %d cases have reproduced with %d trials", night, reproduced, trials)
+		}
+		_, err = campaign.Do(t.Context(), c)
+		must(t, err)
+	}
 }

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/names"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/seedflags"
 	"raftsim/internal/store"
@@ -82,6 +83,7 @@ type Shard struct {
 	live      map[string]*liveCase // by identity; nil: no stored case shows it
 	tried     map[string]*Replayed // by ID of the case
 	counts    map[string]bool      // by identity: a run has shown it, and no entry hides that run
+	causes    []names.Entry        // of the stored cases
 	omissions []Omission
 
 	earlier func() map[string]store.Finding // by identity, with its state before this night

@@ -12,7 +12,7 @@ import (
 // measure gives a case of real servers or Go tests the form that survives edits and the share of its similar runs, unless it has
 // that share. v is its finding in the run res. measure returns the run of the new form.
 func (s *Shard) measure(c *liveCase, res *scenarios.Result, v checker.Violation) *scenarios.Result {
-	cat := s.config.Catalogue
+	cat := s.catalogueFor(c.Identity)
 	if c.isUnconfirmed || c.isMeasured {
 		return res
 	}
