@@ -37,8 +37,24 @@ func With(newCore server.NewCore, can server.Abilities) []Scenario {
 		if s.Story || s.Protocol != nil || s.Name == "membership" && !can.ChangesMembers() || s.Name == "damage" && !can.LostEntries {
 			continue
 		}
-		s.NewCore, s.Abilities = newCore, &can
+		s.NewCore, s.Abilities, s.Weight = newCore, &can, weightForOtherCores(s.Name)
 		list = append(list, s)
 	}
 	return list
+}
+
+// weightForOtherCores follows the textbook mistakes that a scenario finds in a CPU second, in the tutorial's Raft and in
+// etcd's: see docs/evidence/planted-bugs.md. Most planted bugs of the built-in Raft break rules that only it has.
+func weightForOtherCores(scenario string) int {
+	switch scenario {
+	case "harm":
+		return 64
+	case "mixed":
+		return 24
+	case "membership":
+		return 16
+	case "harsh":
+		return 8
+	}
+	return 1
 }

@@ -78,7 +78,7 @@ func TestWithoutAbilities(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := fmt.Sprint(cat.Names(false)); got != "[calm partitions crashes mixed routing clocks locks harsh limits]" {
+	if got := fmt.Sprint(cat.Names(false)); got != "[calm partitions crashes mixed routing clocks locks harsh limits harm]" {
 		t.Errorf("scenarios %s", got)
 	}
 	r := NewRunner(cat)

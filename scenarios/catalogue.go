@@ -41,7 +41,8 @@ type Scenario struct {
 	Unsafe bool
 	// ByName marks a scenario that campaigns run only if it is named.
 	ByName bool
-	// Weight is its share of the runs of a campaign that only the time ends, 0 to 1000. 0 means UsualWeight.
+	// Weight is its share of the runs of a campaign that only the time ends, 0 to 1000. 0 means UsualWeight. A campaign
+	// of all scenarios also orders its runs by it, and go test gives more seeds to a weight above the usual one.
 	Weight int
 	// smallCommands: Make limits commands to the size that the built-in map needs. Others may be
 	// larger, so Catalogue.Case lifts the limit for them.
@@ -291,7 +292,7 @@ func builtinScenarios() []Scenario {
 		{Name: "locks", Doc: "mixed, with a lock service instead of the map: clients hold locks, stall and crash while they hold them, and write with fencing tokens", Make: makeLocks, apart: 7, Application: workload.Lock{}, Weight: 1},
 		{Name: "harsh", Doc: "mixed, with more kinds of faults, such as servers that reach only some others", Make: makeHarsh, apart: 8, Weight: 1},
 		{Name: "limits", Doc: "mixed, with small limits, down to 1: servers accept, write, send and apply little at a time", Make: makeLimits, apart: 9, smallCommands: true, Weight: 1},
-		{Name: "harm", Doc: "short runs with faults that follow each other closely, so that a mistake of the servers soon gives clients a wrong response, or none", Make: makeHarm, apart: 10, ByName: true},
+		{Name: "harm", Doc: "short runs with faults that follow each other closely, so that a mistake of the servers soon gives clients a wrong response, or none", Make: makeHarm, apart: 10, Weight: 2},
 		{Name: "long-faults", Doc: "one or two faults that last for 24 to 48 election timeouts, so that the other servers must answer clients meanwhile", Make: makeLongFaults, apart: 11, ByName: true},
 		{Name: "canary", Doc: "disks report syncs that they did not make, and all servers lose power: every run is a violation, to test the reports", Make: makeCanary, Unsafe: true},
 	}, stories()...)

@@ -12,11 +12,11 @@ import (
 
 func TestBuiltinNames(t *testing.T) {
 	cat := builtin(t)
-	want := []string{"calm", "partitions", "crashes", "mixed", "routing", "membership", "clocks", "damage", "register", "epaxos", "sdpaxos", "locks", "harsh", "limits"}
+	want := []string{"calm", "partitions", "crashes", "mixed", "routing", "membership", "clocks", "damage", "register", "epaxos", "sdpaxos", "locks", "harsh", "limits", "harm"}
 	if got := cat.Names(false); !slices.Equal(got, want) {
 		t.Errorf("within the contract: %v, want %v", got, want)
 	}
-	if got := cat.Names(true); !slices.Equal(got, append(want, "harm", "long-faults", "canary")) {
+	if got := cat.Names(true); !slices.Equal(got, append(want, "long-faults", "canary")) {
 		t.Errorf("all: %v", got)
 	}
 	for _, s := range cat.Scenarios() {

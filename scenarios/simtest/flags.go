@@ -65,17 +65,13 @@ func register(set *flag.FlagSet) *Flags {
 	}
 }
 
-// defaultRuns is the number of seeds of each scenario that a plain go test runs. They take about a
-// second.
-const defaultRuns = 20
-
 // defaultShare is the fraction of a scenario's runs that may be inconclusive, as in a campaign.
 const defaultShare = "1/100"
 
 // settings are the values of the flags.
 type settings struct {
 	seed   uint64
-	runs   uint64
+	runs   uint64 // 0: see withRuns
 	replay string
 	known  string
 	share  sim.Ratio // highest fraction of inconclusive runs
@@ -86,7 +82,7 @@ type settings struct {
 }
 
 func (f *Flags) settings() (settings, error) {
-	s := settings{seed: 1, runs: defaultRuns, replay: given(f.replay, "SIM_REPLAY"), known: given(f.known, "SIM_KNOWN"), hang: campaign.DefaultHang, shrink: 10 * time.Second}
+	s := settings{seed: 1, replay: given(f.replay, "SIM_REPLAY"), known: given(f.known, "SIM_KNOWN"), hang: campaign.DefaultHang, shrink: 10 * time.Second}
 	var err error
 	if text := given(f.seed, "SIM_SEED"); strings.EqualFold(text, campaign.RandomSeed) {
 		s.seed, s.isRandom = campaign.DrawSeed(), true

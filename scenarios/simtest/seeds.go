@@ -66,7 +66,8 @@ func (f *Flags) Seeds(t *testing.T, cat *scenarios.Catalogue, names ...string) {
 	for _, e := range known.Expired(time.Now()) {
 		t.Logf("expired on %s: the known violation %s (%s: %s)", e.Expires.AddDate(0, 0, -1).Format(time.DateOnly), e.Rule, e.Place, e.Reason)
 	}
-	if len(names) == 0 {
+	isNamed := len(names) > 0
+	if !isNamed {
 		names = cat.Names(false)
 	}
 	if len(names) == 0 {
@@ -78,7 +79,7 @@ func (f *Flags) Seeds(t *testing.T, cat *scenarios.Catalogue, names ...string) {
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			for _, problem := range seeds(t, cat, name, s, known) {
+			for _, problem := range seeds(t, cat, name, s.withRuns(cat, name, isNamed), known) {
 				t.Error(problem)
 			}
 		})

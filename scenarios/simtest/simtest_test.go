@@ -48,7 +48,7 @@ func TestSettings(t *testing.T) {
 		}
 	}
 	s, err := parse()
-	check(s, err, settings{seed: 1, runs: defaultRuns, share: sim.Ratio{Num: 1, Den: 100}, hang: time.Minute, shrink: 10 * time.Second})
+	check(s, err, settings{seed: 1, share: sim.Ratio{Num: 1, Den: 100}, hang: time.Minute, shrink: 10 * time.Second})
 	s, err = parse("-sim.seed=0x2a", "-sim.runs=3", "-sim.replay=x.seed", "-sim.max-inconclusive=1/3", "-sim.hang=2s", "-sim.shrink=3s")
 	check(s, err, settings{seed: 42, runs: 3, replay: "x.seed", share: sim.Ratio{Num: 1, Den: 3}, hang: 2 * time.Second, shrink: 3 * time.Second})
 	t.Setenv("SIM_SEED", "82c7a43")

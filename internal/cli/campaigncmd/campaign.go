@@ -84,7 +84,7 @@ func NewCampaign(con *console.Console, t *target.Target) (*cobra.Command, func(s
 		Use:   "campaign [SCENARIO...]",
 		Short: "Run many seeds, and keep the first failure of each finding",
 		Long: `Without names, all scenarios run except the stories, those that fail on purpose,
-harm and long-faults. Each finding gets a seed file at once, and then a smaller
+and long-faults. Each finding gets a seed file at once, and then a smaller
 case beside it. The findings and the digest do not depend on the number of
 workers, unless --time is given.
 
