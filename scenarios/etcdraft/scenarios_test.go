@@ -7,6 +7,8 @@ import (
 
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/tools/campaign"
+	"raftsim/raft/server"
+	"raftsim/raft/server/servertest"
 	"raftsim/scenarios"
 	"raftsim/scenarios/simtest"
 )
@@ -92,4 +94,21 @@ func digests(t *testing.T, cat *scenarios.Catalogue, list []numbered) map[number
 		t.Errorf("%d elections and %d restarts in %d runs", elections, restarts, len(list))
 	}
 	return of
+}
+
+// Behind the driver, a core with LeaderReads gets no read on a follower, and its clients find the leader on each route.
+func TestReadsOnTheLeaderAlone(t *testing.T) {
+	can := rawNodeAbilities()
+	can.ReadIndex, can.LeaderReads = false, true
+	newCore := server.Drive(startRawNode, can)
+	servertest.CheckCore(t, newCore, can)
+	cat, err := scenarios.NewCatalogue(scenarios.With(newCore, can)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var list []numbered
+	for seed := range uint64(testlevel.Size(12, 300)) {
+		list = append(list, numbered{"mixed", seed + 1})
+	}
+	digests(t, cat, list)
 }
