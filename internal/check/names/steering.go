@@ -16,9 +16,7 @@ const RuleNoExit = "no-exit-after-sigterm"
 const stackSign = " | "
 
 // IsHang reports whether a name says where a server waits for ever after SIGTERM.
-func IsHang(name string) bool {
-	return strings.HasPrefix(name, checker.Violation{Property: checker.Liveness, Rule: RuleNoExit}.Signature()+": ")
-}
+func IsHang(name string) bool { return strings.HasPrefix(name, "LIVE/"+RuleNoExit+": ") }
 
 // CanSteerPast reports whether a run can do without the cause in a name.
 func CanSteerPast(name string) bool { return IsOfTrials(name) || NeedsClock(name) || IsHang(name) }
