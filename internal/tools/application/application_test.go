@@ -88,7 +88,6 @@ func TestTrialOfTheModel(t *testing.T) {
 		{"a constant write is not checked", choicesOf(asText, usual), modelOf(except("put")), ""},
 		{"an echo is not checked", choicesOf(asText, "put echo get"), modelOf(except("echo")), ""},
 		{"an index is not checked", choicesOf(asText, "put index get"), modelOf(except("index")), ""},
-		{"a write repeats a read", choicesOf(asText, "swap get"), modelOf(except("swap")), ""},
 		{"a write has no output", append(choicesOf(asText, usual), choicesOf(constant(nil), "take")...), modelOf(equal), ""},
 		{"a read may miss", choicesOf(asText, usual), modelOf(func(_ request, got any, want string) bool { return got == want || got == "" }), ""},
 		{"any side of a dice", choicesOf(asText, "put dice"), modelOf(func(r request, got any, _ string) bool {
@@ -114,6 +113,7 @@ func TestTrialOfTheModel(t *testing.T) {
 		{"reads are not checked", choicesOf(asText, "swap get"), modelOf(except("get")), acceptsGet},
 		{"one read is not checked", choicesOf(asText, "put get puts"), modelOf(except("puts")), "responses to puts"},
 		{"the outcome of a write is not checked", choicesOf(asText, "put take get"), modelOf(except("take")), "responses to take"},
+		{"a write with the values of a read is not checked", choicesOf(asText, "swap get"), modelOf(except("swap")), "let its Output return a constant"},
 		{"drops a key", choicesOf(asText, usual), partitioned(equal, func(p [][]porcupine.Operation) [][]porcupine.Operation { return p[1:] }), "Partition drops"},
 		{"isolates", choicesOf(asText, usual), partitioned(func(_ request, got any, want string) bool { return want == "" || got == want }, isolate), acceptsGet},
 		{"changes its state", choicesOf(asText, usual), wholeMap(func(m map[string]string) map[string]string { return m }), "changes its old state"},

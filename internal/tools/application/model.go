@@ -64,9 +64,9 @@ func (t *trial) problem() string {
 	for _, r := range t.all {
 		switch {
 		case !r.needsCheck():
-		case !r.hasObjection && !r.repeats(t.all):
+		case !r.hasObjection:
 			return t.acceptsAll(r)
-		case r.hasObjection && r.hidesResponseAsNil() && !t.objects(r, r.nilOutput):
+		case r.hidesResponseAsNil() && !t.objects(r, r.nilOutput):
 			return fmt.Sprintf("cannot check all responses to %s: Output returns nil for some, and nil means that the client got no response; return another value", r.choice.Text)
 		}
 	}

@@ -73,19 +73,6 @@ func (r *responses) needsCheck() bool {
 	return !r.choice.Write && !r.resultOfLog
 }
 
-// repeats reports whether this write responds with values that the model checks in other operations. An addition
-// that returns the new value of a counter does.
-func (r *responses) repeats(all []*responses) bool {
-	const enough = 3 // two booleans are equal by chance
-	shared := 0
-	for digest := range r.digests {
-		if slices.ContainsFunc(all, func(other *responses) bool { return other.hasObjection && other.digests[digest] }) {
-			shared++
-		}
-	}
-	return r.choice.Write && shared >= enough
-}
-
 // hidesResponseAsNil reports whether Output returns nil for some results only. Among errors, nil is the usual word for success.
 func (r *responses) hidesResponseAsNil() bool {
 	return slices.ContainsFunc(r.outputs, func(output any) bool { return output == nil }) && slices.ContainsFunc(r.outputs, isValue)
