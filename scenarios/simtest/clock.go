@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -33,22 +34,26 @@ const clockVariable, clockMark = "RAFTSIM_CLOCK_CHECK", "raftsim clock check: "
 type clockOrder struct {
 	Test, Scenario string
 	Seed           uint64
+	LongestPause   time.Duration
+	Deadline       time.Time // zero for none
 }
 
 type clockReport struct {
 	Breach string
-	Cut    string // why the pauses did not reach a year
+	Cut    string // why the check did not reach its end, and what the user can do
 }
 
 // checkClock runs the current test again in another process, where serveClock answers.
-func checkClock(t testing.TB, scenario string, seed uint64, l limit) error {
+func checkClock(t testing.TB, scenario string, s settings, l limit) clockReport {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
+	o := clockOrder{Test: t.Name(), Scenario: scenario, Seed: s.seed, LongestPause: s.pause}
 	if longest := l.next(); longest > 0 {
+		o.Deadline = time.Now().Add(longest - longest/10) // the rest is for the teardown of TestMain
 		defer time.AfterFunc(longest, cancel).Stop()
 	}
-	program, _ := os.Executable()                                  // without it, the command fails
-	order, _ := json.Marshal(clockOrder{t.Name(), scenario, seed}) // it has only texts and a number
+	program, _ := os.Executable() // without it, the command fails
+	order, _ := json.Marshal(o)   // each field has an encoding
 	cmd := exec.CommandContext(ctx, program, argumentsFor(t.Name())...)
 	cmd.Dir = packageFolder
 	cmd.Env = append(os.Environ(), clockVariable+"="+string(order))
@@ -63,22 +68,19 @@ func checkClock(t testing.TB, scenario string, seed uint64, l limit) error {
 	switch {
 	case json.NewDecoder(strings.NewReader(line)).Decode(&report) == nil:
 	case out.hasLeftBubble, !hasBegun && strings.Contains(text, "panic: deadlock"):
-		report.Cut = "it shares a channel or a timer with a goroutine that it has not started itself"
-	case ctx.Err() != nil:
-		return errors.New("the check with a changed clock did not end; if it is only slow, raise --hang")
+		report.Cut = "it shares a channel or a timer with a goroutine that it has not started itself; let each instance start its own" + orSkip
 	case !hasBegun:
-		report.Cut = fmt.Sprintf("a second process of the test did not get that far (%v)", err)
+		report.Cut = fmt.Sprintf("a second process of the test did not get to the pauses (%v); if TestMain or the test takes a lock or a port, "+
+			"leave that out while the variable %s is set", cmp.Or(ctx.Err(), err, errors.New("it ended")), clockVariable) + orSkip
+	case ctx.Err() != nil:
+		report.Cut = "the pauses did not end; raise -sim.hang" + orSkip
 	default:
-		return fmt.Errorf("it ends the process while time passes (%w):%s", err, line)
+		report.Breach = fmt.Sprintf("it ends the process while time passes (%v):%s", err, line)
 	}
-	if report.Breach != "" {
-		return errors.New(report.Breach)
-	}
-	if report.Cut != "" {
-		t.Logf("%s: not fully checked whether the state machine depends on the clock: %s", scenario, report.Cut)
-	}
-	return nil
+	return report
 }
+
+const orSkip = ", or do without this check: -sim.pause=0"
 
 // clockOutput collects the output of that process. It kills the process after a fatal error about the bubble, because the runtime
 // can hang while it reports one.
@@ -121,7 +123,7 @@ func argumentsFor(test string) []string {
 	return arguments
 }
 
-// serveClock makes the check and ends the process, if checkClock has started it for this scenario. It reports whether the process
+// serveClock makes the check, if checkClock has started it for this scenario. It reports whether the process
 // is one of checkClock, which must run no seeds.
 func serveClock(tb testing.TB, app *application.Subject, scenario string) bool {
 	var order clockOrder
@@ -129,23 +131,36 @@ func serveClock(tb testing.TB, app *application.Subject, scenario string) bool {
 		return false
 	}
 	if t, ok := tb.(*testing.T); ok && app != nil && order.Test == t.Name() && order.Scenario == scenario {
-		line, _ := json.Marshal(letTimePass(t, app, order.Seed)) // it has only texts
+		line, _ := json.Marshal(letTimePass(t, app, order)) // it has only texts
 		fmt.Printf("\n%s%s\n", clockMark, line)
-		os.Exit(0)
 	}
 	return true
 }
 
-// The pause comes before every fourth command. It begins with one second, and doubles after every two pauses.
+// A pause comes before every fourth command.
 const (
 	clockCommands = 256
 	pauseEvery    = 4
-	longestPause  = 400 * 24 * time.Hour
+	day           = 24 * time.Hour
+	longestPause  = 370 * day
 )
 
-// letTimePass leaves its bubble behind, so the process must end after it.
-func letTimePass(t *testing.T, app *application.Subject, seed uint64) clockReport {
-	script := app.Script(seed, clockCommands)
+// pausesUpTo returns pauses that grow. Few are long, because a ticker of the state machine ticks through each of them.
+func pausesUpTo(longest time.Duration) (all []time.Duration) {
+	pause := time.Second
+	for ; pause < min(longest, day); pause *= 2 {
+		all = append(all, pause, pause)
+	}
+	for ; pause < min(longest, longestPause); pause *= 8 {
+		all = append(all, pause)
+	}
+	return append(all, min(longest, longestPause))
+}
+
+// letTimePass leaves its bubble behind, until the process ends.
+func letTimePass(t *testing.T, app *application.Subject, order clockOrder) clockReport {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a tick that wakes another thread takes far longer
+	script := app.Script(order.Seed, clockCommands)
 	var traces []machinecheck.Trace
 	for i, machine := range app.Machines() {
 		trace, err := script.Record(machine())
@@ -154,10 +169,17 @@ func letTimePass(t *testing.T, app *application.Subject, seed uint64) clockRepor
 		}
 		traces = append(traces, trace)
 	}
-	var p progress
+	pauses := pausesUpTo(order.LongestPause)
+	var longest atomic.Int64 // of the pauses that have ended
+	pause := func(step int) {
+		if at := step / pauseEvery; step%pauseEvery == 0 && at < len(pauses) {
+			synctest.Sleep(pauses[at])
+			longest.Store(int64(pauses[at]))
+		}
+	}
 	done := make(chan clockReport)
 	go synctest.Test(t, func(*testing.T) {
-		time.Sleep(50 * 365 * 24 * time.Hour)     // a bubble begins in 2000, before the times that the package took at its start
+		time.Sleep(50 * 365 * day)                // a bubble begins in 2000, before the times that the package took at its start
 		var instances []statemachine.StateMachine // no finalizer may run
 		repeat := func(pause func(step int)) error {
 			for i, machine := range app.Machines() {
@@ -169,53 +191,31 @@ func letTimePass(t *testing.T, app *application.Subject, seed uint64) clockRepor
 			}
 			return nil
 		}
-		err := repeat(func(int) { p.steps.Add(1) })
+		err := repeat(func(int) {})
 		if err == nil {
 			fmt.Println("\n" + clockMark) // the state machine works in a bubble
-			err = repeat(p.pause)
+			err = repeat(pause)
 		}
 		var report clockReport
 		if err != nil {
 			report.Breach = fmt.Sprintf("it depends on the real clock, so replicas that apply the log at other times differ; use statemachine.Timed. "+
-				"In another year, and with pauses of up to %v between the commands: %v", time.Duration(p.longest.Load()), err)
+				"In another year, and with pauses of up to %v between the commands: %v", time.Duration(longest.Load()), err)
 		}
 		done <- report
 		<-done
 		runtime.KeepAlive(instances)
 	})
-	return p.await(done)
-}
-
-// progress is shared by the bubble and the goroutine that waits for it.
-type progress struct {
-	steps     atomic.Int64
-	longest   atomic.Int64 // of the pauses that have ended
-	isPausing atomic.Bool
-}
-
-func (p *progress) pause(step int) {
-	if pause := time.Second << (step / (2 * pauseEvery)); step%pauseEvery == 0 && pause <= longestPause {
-		p.isPausing.Store(true)
-		synctest.Sleep(pause)
-		p.isPausing.Store(false)
-		p.longest.Store(int64(pause))
+	var timeout <-chan time.Time
+	if !order.Deadline.IsZero() {
+		timeout = time.After(time.Until(order.Deadline))
 	}
-	p.steps.Add(1)
-}
-
-// await gives up when one pause takes too long, or one command ten times as long. It counts ticks, because a process that the computer has stopped misses them.
-func (p *progress) await(done <-chan clockReport) clockReport {
-	const tick, patience = 10 * time.Millisecond, 60
-	ticks := time.Tick(tick)
-	for idle, steps := 0, int64(0); idle < patience || idle < 10*patience && !p.isPausing.Load(); idle++ {
-		select {
-		case report := <-done:
-			return report
-		case <-ticks:
-		}
-		if now := p.steps.Load(); now != steps {
-			idle, steps = 0, now
-		}
+	select {
+	case report := <-done:
+		return report
+	case <-timeout:
+		const margin = 16 // for a slower computer
+		reached := time.Duration(longest.Load())
+		return clockReport{Cut: fmt.Sprintf("its timers or goroutines keep it busy, so the longest pause was %v; "+
+			"let Machine start no ticker, raise -sim.hang, or shorten the pauses: -sim.pause=%v", reached, reached/margin)}
 	}
-	return clockReport{Cut: fmt.Sprintf("its timers or goroutines keep it busy, so the longest pause was %v", time.Duration(p.longest.Load()))}
 }

@@ -1,7 +1,10 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
@@ -11,6 +14,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"raftsim/checker"
+	"raftsim/internal/tools/application"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
@@ -65,6 +69,7 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 		name       string
 		prepare    func(*tally)
 		acceptsAll bool
+		pause      time.Duration
 		want       string
 	}{
 		{name: "expires after a month", want: clock, prepare: func(c *tally) {
@@ -74,6 +79,15 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 					c.value = 0
 				}
 				last = time.Now()
+			}
+		}},
+		{name: "expires after a day, with a fast ticker", want: clock, prepare: func(c *tally) {
+			began := time.Now()
+			c.every(t, 100*time.Millisecond, func() {})
+			c.before = func([]byte) {
+				if time.Since(began) > day {
+					c.value = 0
+				}
 			}
 		}},
 		{name: "a goroutine resets it", want: clock, prepare: func(c *tally) { c.every(t, time.Hour, func() { c.value = 0 }) }},
@@ -97,13 +111,13 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 				}
 			}
 		}},
-		{name: "has metrics", prepare: func(c *tally) {
+		{name: "has metrics", pause: time.Hour, prepare: func(c *tally) {
 			var last time.Time
 			var idle time.Duration
 			c.before = func([]byte) { last = time.Now() }
 			c.every(t, time.Second, func() { idle = max(idle, time.Since(last)) })
 		}},
-		{name: "uses a shared goroutine", prepare: func(c *tally) {
+		{name: "uses a shared goroutine", want: "inconclusive: cannot tell whether the state machine depends on the clock: it shares", prepare: func(c *tally) {
 			c.before = func([]byte) {
 				reply := make(chan bool)
 				worker <- reply
@@ -113,33 +127,92 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 		{name: "accepts all", acceptsAll: true, want: "inconclusive: the model tally accepted all false responses to add", prepare: func(*tally) {}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			cat, err := scenarios.NewCatalogue(scenarios.Scenario{Name: "tally", Make: scenarios.Builtin()[0].Make, Application: &workload.Custom{
-				AppName: "tally",
-				Machine: func() statemachine.StateMachine {
-					c := &tally{before: func([]byte) {}}
-					tc.prepare(c)
-					return c
-				},
-				Choices: []workload.Choice{{
-					Text: "add", Weight: 1, Write: true,
-					Command: func(dst []byte, _, _ uint64) ([]byte, any) { return append(dst, '+'), "+" },
-					Output:  func(b []byte) (any, error) { return strconv.Atoi(string(b)) },
-				}},
-				Model: checker.PorcupineModel("tally", porcupine.Model{
-					Init: func() any { return 0 },
-					Step: func(state, _, output any) (bool, any) {
-						next := state.(int) + 1
-						return tc.acceptsAll || output == nil || output == next, next
-					},
-				}),
-			}})
-			if err != nil {
-				t.Fatal(err)
-			}
-			got := strings.Join(seeds(t, cat, "tally", settings{seed: 7, runs: 1, hang: time.Minute}, nil), "\n")
+			cat := tallyCatalogue(t, tc.prepare, tc.acceptsAll)
+			got := strings.Join(seeds(t, cat, "tally", settings{seed: 7, runs: 1, hang: time.Minute, pause: cmp.Or(tc.pause, longestPause)}, nil), "\n")
 			if !strings.Contains(got, tc.want) || tc.want == "" && got != "" {
 				t.Errorf("got %q, want %q", got, tc.want)
 			}
 		})
+	}
+}
+
+func tallyCatalogue(t *testing.T, prepare func(*tally), acceptsAll bool) *scenarios.Catalogue {
+	cat, err := scenarios.NewCatalogue(scenarios.Scenario{Name: "tally", Make: scenarios.Builtin()[0].Make, Application: &workload.Custom{
+		AppName: "tally",
+		Machine: func() statemachine.StateMachine {
+			c := &tally{before: func([]byte) {}}
+			prepare(c)
+			return c
+		},
+		Choices: []workload.Choice{{
+			Text: "add", Weight: 1, Write: true,
+			Command: func(dst []byte, _, _ uint64) ([]byte, any) { return append(dst, '+'), "+" },
+			Output:  func(b []byte) (any, error) { return strconv.Atoi(string(b)) },
+		}},
+		Model: checker.PorcupineModel("tally", porcupine.Model{
+			Init: func() any { return 0 },
+			Step: func(state, _, output any) (bool, any) {
+				next := state.(int) + 1
+				return acceptsAll || output == nil || output == next, next
+			},
+		}),
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return cat
+}
+
+func TestClockCheckWithoutAnEndIsInconclusive(t *testing.T) {
+	cat := tallyCatalogue(t, func(c *tally) { c.every(t, 10*time.Millisecond, func() {}) }, false)
+	app := application.Of(cat, "tally")
+	if serveClock(t, app, "tally") {
+		return
+	}
+	if got := checkClock(t, "tally", settings{pause: longestPause}, limit{hang: time.Second}); !strings.Contains(got.Cut, "-sim.pause=") {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestSecondProcess(t *testing.T) {
+	for name, want := range map[string]string{"cleans up": "", "lacks a lock": "did not get to the pauses"} {
+		t.Run(name, func(t *testing.T) {
+			const variable = "FILE_OF_FIRST_PROCESS"
+			app := application.Of(tallyCatalogue(t, func(*tally) {}, false), "tally")
+			if file := os.Getenv(variable); file != "" {
+				t.Cleanup(func() { _ = os.WriteFile(file, nil, 0o644) })
+				if want == "" {
+					serveClock(t, app, "tally")
+				}
+				return
+			}
+			file := filepath.Join(t.TempDir(), "cleaned")
+			t.Setenv(variable, file)
+			got := checkContract(t, app, "tally", settings{pause: longestPause}, limit{hang: time.Minute}, nil)
+			if !strings.Contains(got, want) || want == "" && got != "" || !exists(file) {
+				t.Errorf("got %q, want %q; has cleaned up: %v", got, want, exists(file))
+			}
+		})
+	}
+}
+
+func TestOnlyAFindingOfTheStateMachineExcusesItsBreach(t *testing.T) {
+	instances := uint64(0)
+	breaches := map[string]func(*tally){
+		"SMS/state-differs":         func(c *tally) { instances++; c.value = instances },
+		"CRASH/panic-tally-is-full": func(c *tally) { c.before = func([]byte) { panic("tally 7 is full") } },
+	}
+	for excuse, prepare := range breaches {
+		app := application.Of(tallyCatalogue(t, prepare, false), "tally")
+		for _, v := range []checker.Violation{
+			{Property: checker.StateMachineSafety, Rule: "state-differs"}, {Property: checker.Crash, Rule: "panic-tally-is-full"},
+			{Property: checker.StateMachineSafety, Rule: "commit-differs"}, {Property: checker.Crash, Rule: "panic-log-is-short"},
+			{Property: checker.Crash, Rule: "malformed-message"},
+		} {
+			got := checkContract(t, app, "tally", settings{}, limit{}, []checker.Violation{v})
+			if (got == "") != (v.Signature() == excuse) {
+				t.Errorf("the breach of %s, with the known violation %s: %q", excuse, v.Signature(), got)
+			}
+		}
 	}
 }

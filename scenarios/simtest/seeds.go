@@ -32,7 +32,7 @@ import (
 //
 // For a workload.Custom, Seeds also checks that the state machine keeps the contract of statemachine.StateMachine, with
 // the scenario's own commands, and that the model refuses false responses. To let time pass for the state machine, it runs the test once
-// more in a second process, up to this call.
+// more in a second process, without seeds.
 //
 // A violation fails the test. The message says how many seeds have it, and has the notes of a campaign
 // and the commands to investigate it. Seeds logs
@@ -148,7 +148,7 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 	if serveClock(t, app, name) {
 		return nil
 	}
-	hasKnownBreach := false // a known violation shows that the state machine breaks its contract
+	var listed []checker.Violation // the known ones of all runs
 	seen := make(map[string]bool)
 	ofRule := make(map[string]int)   // findings that were reported
 	failing := make(map[string]int)  // seeds, by finding
@@ -206,8 +206,8 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 		}
 		known.Accept(name, res, now)
 		made.Add(res)
+		listed = append(listed, res.Known...)
 		for _, v := range res.Known {
-			hasKnownBreach = hasKnownBreach || v.Property == checker.StateMachineSafety || v.Property == checker.Crash
 			logged := "known " + v.Identity()
 			if seen[logged] {
 				continue
@@ -242,10 +242,8 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 			name, undecided, s.runs, s.share, first))
 	}
 	if app != nil && hangs == 0 && !limit.over() {
-		if breach := checkContract(t, app, name, s.seed, limit); breach != "" && hasKnownBreach {
-			t.Logf("not counted, because a known violation may be its cause: %s", breach)
-		} else if breach != "" {
-			problems = append(problems, breach)
+		if problem := checkContract(t, app, name, s, limit, listed); problem != "" {
+			problems = append(problems, problem)
 		}
 	}
 	if len(problems) == 0 && !limit.over() {

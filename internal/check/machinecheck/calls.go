@@ -48,11 +48,18 @@ func rough(name string, in []byte, buf *[]byte, method func(in, dst []byte) []by
 	return result, nil
 }
 
+// PanicError is a panic of the machine.
+type PanicError struct{ Method, Cause string }
+
+func (e *PanicError) Error() string {
+	return fmt.Sprintf("machine: %s panicked: %s", e.Method, e.Cause)
+}
+
 // call calls a method of the machine and turns a panic into an error.
 func call(name string, in, dst []byte, method func(in, dst []byte) []byte) (result []byte, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			err = fmt.Errorf("machine: %s panicked: %v", name, p)
+			err = &PanicError{Method: name, Cause: fmt.Sprint(p)}
 		}
 	}()
 	return method(in, dst), nil

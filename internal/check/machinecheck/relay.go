@@ -162,7 +162,7 @@ func refuse(m statemachine.StateMachine, snapshot []byte) error {
 		if err == nil {
 			continue
 		}
-		if _, panicked := err.(panicError); panicked {
+		if _, panicked := err.(*PanicError); panicked {
 			return fmt.Errorf("damaged snapshot %s: %w", Text(bad), err)
 		}
 		if after := m.(statemachine.Snapshotter).AppendSnapshot(nil); m.Hash() != hash || !bytes.Equal(before, after) {
@@ -180,15 +180,10 @@ func flipped(b []byte, at int) []byte {
 	return b
 }
 
-// panicError is a panic of the machine.
-type panicError struct{ value any }
-
-func (e panicError) Error() string { return fmt.Sprintf("machine: Restore panicked: %v", e.value) }
-
 func restore(m statemachine.StateMachine, b []byte) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			err = panicError{p}
+			err = &PanicError{Method: "Restore", Cause: fmt.Sprint(p)}
 		}
 	}()
 	return m.(statemachine.Snapshotter).Restore(b)

@@ -96,7 +96,7 @@ func (s Script) alike(new New) bool {
 func (s Script) compare(new New) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			err = fmt.Errorf("machine: it panicked: %v", p)
+			err = &PanicError{Method: "it", Cause: fmt.Sprint(p)}
 		}
 	}()
 	v := verification{calm: new(), rough: new()}

@@ -118,11 +118,16 @@ func (w *World) adviseOnStates(violations []checker.Violation) {
 		return
 	}
 	for i := range violations {
-		v := &violations[i]
-		likely := map[string]string{"SMS/state-differs": "Apply or Restore", "SMS/snapshot-differs": "AppendSnapshot or Restore"}[v.Signature()]
-		contradictsLog := v.Against.Kind == kind.Committed
-		if likely != "" && !contradictsLog {
-			v.Detail += "; the likely cause is " + likely + " of the state machine: test it with statemachinetest.Check"
+		if likely := SuspectedMethods(violations[i]); likely != "" {
+			violations[i].Detail += "; the likely cause is " + likely + " of the state machine: test it with statemachinetest.Check"
 		}
 	}
+}
+
+// SuspectedMethods names methods of the state machine if servers have different states after the same entries. Otherwise it returns "".
+func SuspectedMethods(v checker.Violation) string {
+	if contradictsLog := v.Against.Kind == kind.Committed; contradictsLog {
+		return ""
+	}
+	return map[string]string{"SMS/state-differs": "Apply or Restore", "SMS/snapshot-differs": "AppendSnapshot or Restore"}[v.Signature()]
 }

@@ -38,7 +38,7 @@ func (w *World) reportPanic(node uint64, cause any, during string) {
 	if w.events != nil {
 		w.events.Add(sim.ProcID(node), kind.Panicked, "fails: "+text+during, "reason", text+during, "stack", panicstack.Text(), "mark", 1)
 	}
-	w.stage.AddMarked(checker.Crash, panicRule(text), panicMark(), node, text+during+panicLocation())
+	w.stage.AddMarked(checker.Crash, PanicRule(text), panicMark(), node, text+during+panicLocation())
 }
 
 // reportMalformed records that a process has sent a message which the receiver cannot decode, although
@@ -48,9 +48,9 @@ func (w *World) reportMalformed(from, to sim.ProcID, problem error) {
 		fmt.Sprintf("%s cannot decode a message of %s: %v", w.stage.Vocabulary.AppendProc(nil, to), w.stage.Vocabulary.AppendProc(nil, from), problem))
 }
 
-// panicRule derives the name of a rule from the text of a panic. It leaves out words with digits,
+// PanicRule derives the name of a rule from the text of a panic. It leaves out words with digits,
 // so the name contains the broken invariant and not the values.
-func panicRule(text string) string {
+func PanicRule(text string) string {
 	var slug strings.Builder
 	for _, word := range strings.FieldsFunc(text, func(r rune) bool { return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9') }) {
 		if strings.ContainsAny(word, "0123456789") {

@@ -190,7 +190,7 @@ var table = []room{
 	{name: "internal/store/night", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/explain", "internal/tools/shrink", "internal/past/oldnames"}},
 	{name: "internal/tools/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/campaign"}},
 	{name: "internal/check/machinecheck internal/run/testcache", floor: 5, imports: []string{"raft/statemachine"}},
-	{name: "internal/tools/application", floor: 5, imports: []string{"sim", "checker", "scenarios", "scenarios/workload", "internal/check/machinecheck", "internal/check/modelfault"}},
+	{name: "internal/tools/application", floor: 5, imports: []string{"sim", "checker", "scenarios", "scenarios/workload", "internal/check/machinecheck", "internal/check/modelfault", "internal/cores/world"}},
 	{name: "internal/report/status", floor: 5, imports: []string{"sim"}},
 	{name: "internal/run/further", floor: 5, imports: []string{"sim", "internal/run/contract"}},
 	{name: "internal/run/abandon internal/run/realfile internal/run/redact internal/run/tether", floor: 5},

@@ -1,10 +1,14 @@
 package application
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"raftsim/checker"
 	"raftsim/internal/check/machinecheck"
+	"raftsim/internal/cores/world"
 )
 
 // Machines returns a constructor for each version of the state machine.
@@ -41,6 +45,16 @@ func (s *Subject) CheckContract(seed uint64) error {
 		return fmt.Errorf("%s%w\n  commands: %s", s.Version(i), err, commandsOf(script))
 	}
 	return nil
+}
+
+// IsKnown reports whether a known violation shows a breach. The check uses no core, so no finding of a core does.
+func IsKnown(breach error, known []checker.Violation) bool {
+	if p, ok := errors.AsType[*machinecheck.PanicError](breach); ok {
+		return slices.ContainsFunc(known, func(v checker.Violation) bool {
+			return v.Property == checker.Crash && v.Rule == world.PanicRule(p.Cause)
+		})
+	}
+	return slices.ContainsFunc(known, func(v checker.Violation) bool { return world.SuspectedMethods(v) != "" })
 }
 
 // Version returns the beginning of an error about one of Machines.
