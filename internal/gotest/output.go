@@ -120,9 +120,9 @@ func (l *Lines) Flush() {
 
 func (l *Lines) end() {
 	text, framed := strings.CutPrefix(string(l.rest), frame)
-	text, l.rest = l.mask.Text(withoutMarks.Replace(text)), l.rest[:0]
-	line := Line{Text: text, Test: l.test, by: l.restBy}
-	l.inMessage = !framed && (logged.MatchString(text) || l.inMessage && strings.HasPrefix(text, continued))
+	text, l.rest = withoutMarks.Replace(text), l.rest[:0]
+	line := Line{Text: l.mask.Text(text), Test: l.test, by: l.restBy} // Test has no mask, because names say which test contains which
+	l.inMessage = !framed && (logged.MatchString(line.Text) || l.inMessage && strings.HasPrefix(text, continued))
 	if l.inMessage {
 		line.goroutine = l.writer
 	}
@@ -136,13 +136,13 @@ func (l *Lines) end() {
 		line.Action, line.Test = strings.ToLower(m[1]), m[2]
 		line.Seconds, _ = strconv.ParseFloat(m[3], 64) // the pattern has only digits
 	} else if m := attribute.FindStringSubmatch(text); m != nil {
-		line.Action, line.Test, line.Key, line.Value = ActionAttr, m[1], m[2], m[3]
+		line.Action, line.Test, line.Key, line.Value = ActionAttr, m[1], l.mask.Text(m[2]), l.mask.Text(m[3])
 	} else if m := bare.FindStringSubmatch(text); m != nil {
 		line.Action, line.Test, line.call.file = actionBare, m[1], m[2]
 		line.call.line, _ = strconv.Atoi(m[3]) // the pattern has only digits
 		line.stops, line.goroutine = m[4] == "FailNow", numberOf(m[5])
 	} else if m := ofSuite.FindStringSubmatch(text); m != nil {
-		line.Action, line.Value = strings.ToLower(m[1]), m[2]
+		line.Action, line.Value = strings.ToLower(m[1]), l.mask.Text(m[2])
 	} else if m := byNumber.FindStringSubmatch(text); m != nil {
 		line.Action, line.goroutine = strings.ToLower(m[1]), numberOf(m[2])
 	} else if text == "PASS" || text == "FAIL" {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/run/variables"
 )
 
@@ -25,6 +26,21 @@ func (f *Flags) Variables() []string {
 
 // Mask returns the mask for those variables.
 func (f *Flags) Mask() *variables.Mask { return variables.NewMask(f.Variables()) }
+
+// maskNames covers the lists of tests, because a subtest can have any name.
+func (s *System) maskNames(c *evidence.Counts) {
+	if s.mask == nil {
+		return
+	}
+	for _, list := range []*evidence.ByName{&c.Passed, &c.Skipped, &c.Leaked, &c.Unpassed} {
+		var sorted evidence.ByName
+		for _, count := range *list {
+			s.mask.Fields(&count)
+			sorted.Add(count.Name, count.Count)
+		}
+		*list = sorted
+	}
+}
 
 // checkVariables keeps the last variable of each name.
 func (f *Flags) checkVariables() error {

@@ -73,8 +73,8 @@ var ofMachine = strings.Fields(`
 
 var (
 	namesSecret = regexp.MustCompile(`(?i)key|token|secret|pass|pw|licen[cs]e|auth|cred|login`)
-	// plainWord matches a word, and the name of a Go test.
-	plainWord = regexp.MustCompile(`^([A-Za-z][a-z]{0,15}|(Test|Fuzz|Example)[A-Z_]\w*)$`)
+	// testPattern matches a pattern whose first element can select Go functions. A subtest can have any name.
+	testPattern = regexp.MustCompile(`^([\pL\pN_^$|().*+?\\{},:]|\[[^]]*\])*(/|$)`)
 )
 
 func readEnvironment() (env environment) {
@@ -133,7 +133,7 @@ var namedPlaceholder = regexp.MustCompile(`\$\{(env:|setting |captured )?\w+(#\*
 func (env environment) hide(text, label string, kind carrier) string {
 	var pairs []string
 	for _, v := range env {
-		if strings.Contains(text, v.value) && !v.isAccident(label+" "+strings.ReplaceAll(text, v.value, " "), kind) {
+		if strings.Contains(text, v.value) && !v.isAccident(text, label, kind) {
 			pairs = append(pairs, v.value, Placeholder(v.name), "$"+v.value, "${$}"+Placeholder(v.name))
 		}
 	}
@@ -143,13 +143,13 @@ func (env environment) hide(text, label string, kind carrier) string {
 	return strings.NewReplacer(pairs...).Replace(text)
 }
 
-// isAccident reports whether the user may well have typed the value. around is the other text of its flag.
-func (v pair) isAccident(around string, kind carrier) bool {
+// isAccident reports whether the user may well have typed the value in a text.
+func (v pair) isAccident(text, label string, kind carrier) bool {
 	switch {
 	case namesSecret.MatchString(v.name):
 		return false
 	case kind == testNames: // reports must show the names of tests
-		return IsName(v.value)
+		return testPattern.MatchString(text)
 	}
-	return plainWord.MatchString(v.value) && !namesSecret.MatchString(around)
+	return isWord(v.value) && !namesSecret.MatchString(label+" "+strings.ReplaceAll(text, v.value, " "))
 }

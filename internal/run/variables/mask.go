@@ -21,7 +21,7 @@ type Mask struct {
 func NewMask(names []string) *Mask {
 	m := maskOf(names)
 	if m != nil {
-		m.ofOwnTexts = maskOf(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return plainWord.MatchString(Value(name)) }))
+		m.ofOwnTexts = maskOf(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return isWord(Value(name)) }))
 	}
 	return m
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net/url"
 	"os"
 	"slices"
@@ -27,6 +28,7 @@ func TestFlagsCarryValuesButNoAccidents(t *testing.T) {
 		"A": "made-up-1", "B": "made-up-1", "LONGER": "made-up-12", "SHORT": "made-up", "SLASH": "/made/up/key", "BRACES": "made${up}2",
 		"PAIR": "K=made-up-4", "A_COPY": "made-up-3", "Z_TOKEN": "made-up-3", "POINTER": "LICENCE_KEY", "WORD": "linearizable", "PASSWORD": "madeupword",
 		"USER": "made-up-user", "OWNER": "made-up-user", "WORKSPACE": here, "CI_JOB_NAME": "made-up-job", "ONLY": "TestMadeUp", "PART": "MadeUpName",
+		"X": "qzkfhwpxmrtv", "T": "TestStore/concurrent", "PATTERN": "^Test[A-Z]+(Put|Get)$", "SUBTEST": "three-nodes",
 	} {
 		t.Setenv(name, value)
 	}
@@ -40,13 +42,15 @@ func TestFlagsCarryValuesButNoAccidents(t *testing.T) {
 		"-env K=/made/up/key --env=SHORT=made-up": "-env K=${env:SLASH} --env=SHORT",
 		"test -test.skip=made-up-1 -tags made-up-1 -args made-up-1 --out made-up-1": "test -test.skip=${env:A} -tags ${env:A} -args ${env:A} --out ${env:A}",
 		"--server-arg=madeupword --env KEY=linearizable":                            "--server-arg=${env:PASSWORD} --env KEY=${env:WORD}",
+		"--server-arg=-db=qzkfhwpxmrtv":                                             "--server-arg=-db=${env:X}",
 		"-args -password linearizable":                                              "-args -password ${env:WORD}",
 
-		"--server-arg=-reads=linearizable,made-up,made-up-user,made-up-job": "",
-		"--server-arg=-dir=" + here + "/data":                               "",
-		"--server-arg=${env:LICENCE_KEY}":                                   "",
-		"--run MadeUpName --env NAME=TestMadeUp":                            "",
-		"--out /made/up/key --night made-up-1 run made-up-1 --env":          "",
+		"--server-arg=-reads=linearizable,made-up,made-up-user,made-up-job":   "",
+		"--server-arg=-dir=" + here + "/data":                                 "",
+		"--server-arg=${env:LICENCE_KEY}":                                     "",
+		"--run TestStore/concurrent --skip ^Test[A-Z]+(Put|Get)$/three-nodes": "",
+		"--run MadeUpName --env NAME=TestMadeUp":                              "",
+		"--out /made/up/key --night made-up-1 run made-up-1 --env":            "",
 	} {
 		if want == "" {
 			want = line
@@ -61,6 +65,29 @@ func TestFlagsCarryValuesButNoAccidents(t *testing.T) {
 	}
 	if got := Expand("${$}${env:A} ${env:BRACES} $${env:A} ${env:PAIR#*=}"); got != "$made-up-1 made${up}2 ${env:A} made-up-4" {
 		t.Error(got)
+	}
+}
+
+func TestRandomLettersAreRarelyAWord(t *testing.T) {
+	for word := range strings.FieldsSeq("linearizable serializable Production development localhost postgres snapshot heartbeat checkpoint rollback shutdown deadlock") {
+		if !isWord(word) {
+			t.Errorf("%s is no word", word)
+		}
+	}
+	chance := rand.New(rand.NewPCG(1, 2))
+	for _, tc := range []struct{ letters, most int }{{letters: 8, most: 300}, {letters: 12, most: 30}} {
+		words, token := 0, make([]byte, tc.letters)
+		for range 10_000 {
+			for i := range token {
+				token[i] = 'a' + byte(chance.IntN(26))
+			}
+			if isWord(string(token)) {
+				words++
+			}
+		}
+		if t.Log(tc.letters, words); words > tc.most {
+			t.Errorf("%d of 10,000 tokens of %d letters are words", words, tc.letters)
+		}
 	}
 }
 
