@@ -178,7 +178,7 @@ version = 4
 symptoms = ["a lost write"]
 callers = ["main.put < main.serve"]`)
 	const search = "--cluster . campaign mixed --seeds 3-4 --shrink 0 --known known.toml -v"
-	simrun(t, cli.ExitPass, search, "called by main.serve in 1 of 1 run", "steered past known.toml:1: 1 run", "deciding trials 1 ")
+	simrun(t, cli.ExitPass, search, "called by main.serve in 1 of 1 run", "steered past known.toml:1: 1 run", "deciding trials 2 ")
 	must(0, os.WriteFile("sim/server/forgets.go", []byte(forgets), 0o644))
 	simrun(t, cli.ExitViolation, search+" --experiments off --store store --time 1h", "2 violations")
 	simrun(t, cli.ExitViolation, "report store")

@@ -122,7 +122,9 @@ func (w *world) addHangs(v *sim.Vocabulary, c contract.Config, o *contract.Outco
 	shown := experiments.Steering(leads.Shown).Hangs()
 	trials := stopTrials{world: w, vocabulary: v, config: experiments.ForFurtherRun(c), calm: map[calmKey]*calmStop{}}
 	trials.hasOutage = slices.ContainsFunc(o.Violations, func(v checker.Violation) bool { return v.Property == checker.Liveness })
-	trials.expected = slices.Concat(shown, experiments.Steering(leads.Listed).Hangs())
+	if leads.IsTimed {
+		trials.counted = slices.Concat(leads.Shown, leads.Listed)
+	}
 	trials.isSearch = c.Until != ""
 	settled, tried := w.steering.Hangs(), 0
 	for _, kill := range w.forcedKills {

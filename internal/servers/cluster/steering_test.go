@@ -30,9 +30,14 @@ func (c *trialCounter) Trial() (end func()) {
 // withLeads makes a run that gets only the trials which decide its verdict.
 func withLeads(t *testing.T, cat *scenarios.Catalogue, c *scenarios.Case, leads contract.Leads) (r trial, trials int) {
 	t.Helper()
+	return withLimit(t, cat, c, leads, further.Off)
+}
+
+func withLimit(t *testing.T, cat *scenarios.Catalogue, c *scenarios.Case, leads contract.Leads, limit further.Limit) (r trial, trials int) {
+	t.Helper()
 	counter := new(trialCounter)
 	cat = cat.Observed(counter).Supervised(func(*scenarios.Case, *scenarios.Result) contract.Trials {
-		work := new(further.Owner).Begin(t.Context(), "", further.Off)
+		work := new(further.Owner).Begin(t.Context(), "", limit)
 		work.Given = leads
 		return work
 	})
@@ -40,7 +45,7 @@ func withLeads(t *testing.T, cat *scenarios.Catalogue, c *scenarios.Case, leads 
 	return r, counter.trials
 }
 
-func TestAListedSyncCostsOneTrialOrNone(t *testing.T) {
+func TestAListedSyncCostsFewTrialsOrNone(t *testing.T) {
 	lines := append(slices.Clone(writesAndDeletes), lossOfPower)
 	v, _ := withBugs(t, "rename", lines...).Primary()
 	listed := []names.Entry{{Finding: lostRename, Version: names.Version, Limits: names.LimitsOf(v)}}
@@ -51,7 +56,7 @@ func TestAListedSyncCostsOneTrialOrNone(t *testing.T) {
 		trials          int
 		fails, isKnown  bool
 	}{
-		{name: "the listed bug", bugs: "rename", listed: listed, trials: 1, fails: true, isKnown: true},
+		{name: "the listed bug", bugs: "rename", listed: listed, trials: 3, fails: true, isKnown: true},
 		{name: "another bug", bugs: "rename forgets", listed: listed, trials: 1, fails: true},
 		{name: "another path to the call", bugs: "rename", listed: otherPath, trials: 1, fails: true},
 		{name: "steered", bugs: "rename", listed: listed, steered: listed},
@@ -68,25 +73,45 @@ func TestAListedSyncCostsOneTrialOrNone(t *testing.T) {
 	}
 }
 
-func TestAKnownHangNeedsNoLongTrial(t *testing.T) {
-	const polls, other = "LIVE/" + names.RuleNoExit + ": an endless wait in main.poll", "LIVE/" + names.RuleNoExit + ": an endless wait in main.other"
+func TestASuspectedSyncHidesNoBugOfTheRecovery(t *testing.T) {
+	sync := names.SteeredPast([]string{"DUR/missing-sync: the resize in main.prepare, called by main.main"})
+	for limit, leads := range map[further.Limit]contract.Leads{further.Off: {Listed: sync}, further.All: {Shown: sync}} {
+		cat, made := caseWithBugs(t, plainClient, "fears-segment", append(slices.Clone(writesAndDeletes), lossOfPower)...)
+		r, _ := withLimit(t, cat, made, leads, limit)
+		if v, _ := r.Primary(); !v.MissingSync.IsRecovery || sync[0].Covers(v) {
+			t.Errorf("%+v: %q", leads, r.findings())
+		}
+	}
+}
+
+func TestOnlyAProvenHangGetsABriefTrial(t *testing.T) {
+	const wait = "LIVE/" + names.RuleNoExit + ": an endless wait in "
+	const polls, job, other = wait + "main.poll", wait + "main.countDown", wait + "main.other"
 	entries := func(name string) []names.Entry { return names.SteeredPast([]string{name}) }
+	timed := func(listed string) contract.Leads { return contract.Leads{Listed: entries(listed), IsTimed: true} }
 	const withCalm = 2 // one trial shows what the signal means
 	for _, c := range []struct {
 		name, how string
 		leads     contract.Leads
+		proven    string // by a whole trial of an earlier run
 		steered   []string
 		trials    int
 		want      scenarios.Verdict
 	}{
-		{name: "listed", how: "starts-poller", leads: contract.Leads{Listed: entries(polls)}, trials: withCalm, want: scenarios.Violation},
-		{name: "another one is listed", how: "starts-poller", leads: contract.Leads{Listed: entries(other)}, trials: withCalm + 1, want: scenarios.Violation},
-		{name: "a long job beside it", how: "counts-down", leads: contract.Leads{Listed: entries(polls)}, trials: withCalm + 1},
+		{name: "listed", how: "starts-poller", leads: timed(polls), proven: polls, trials: withCalm, want: scenarios.Violation},
+		{name: "another one is listed", how: "starts-poller", leads: timed(other), proven: other, trials: withCalm + 1, want: scenarios.Violation},
+		{name: "a long job beside it", how: "counts-down", leads: timed(polls), proven: polls, trials: withCalm + 1},
+		{name: "a listed hang has become a job", how: "counts-down", leads: timed(job), trials: withCalm},
+		{name: "a stored hang has become a job", how: "counts-down", leads: contract.Leads{Shown: entries(job)}, trials: withCalm},
+		{name: "no time limit", how: "counts-down", leads: contract.Leads{Listed: entries(job), Shown: entries(job)}, proven: job, trials: withCalm},
 		{name: "steered", how: "starts-poller", steered: []string{polls}},
 		{name: "steered past another one", how: "starts-poller", steered: []string{other}, trials: withCalm, want: scenarios.Violation},
 		{name: "untried", how: "starts-poller", leads: contract.Leads{Shown: entries(polls), SkipsShownHangs: true}, want: scenarios.Inconclusive},
 	} {
 		s := systemOf(t, "stop:"+c.how)
+		if c.proven != "" {
+			s.hangs.Store(c.proven, true)
+		}
 		cat := catalogueOf(t, s)
 		file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, 2*time.Second, termN1)))
 		if err != nil {

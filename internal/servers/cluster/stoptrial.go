@@ -36,9 +36,9 @@ type stopTrials struct {
 	vocabulary *sim.Vocabulary
 	config     contract.Config
 	calm       map[calmKey]*calmStop
-	hasOutage  bool     // the run has lost its liveness, so the peers may never serve
-	expected   []string // the names of the hangs that are listed, or that earlier runs have shown
-	isSearch   bool     // the run is one of many that look for a smaller or similar case
+	hasOutage  bool          // the run has lost its liveness, so the peers may never serve
+	counted    []names.Entry // one more run with these findings does not change the verdict of the command
+	isSearch   bool          // the run is one of many that look for a smaller or similar case
 }
 
 type calmKey struct {
@@ -71,33 +71,46 @@ func (s *stopTrials) hangOf(kill forcedKill) (found *checker.Violation, err erro
 	if !calm.stops && !kill.waitsForLock {
 		return nil, nil
 	}
+	hasSkippedJobs := false
 	await := func(isBrief bool) {
-		found = nil
-		err = s.try(s.config, kill.server, kill.life, func(t *stopTrial) { found = t.awaitExit(calm, s.hasOutage, isBrief) })
+		found, hasSkippedJobs = nil, false
+		err = s.try(s.config, kill.server, kill.life, func(t *stopTrial) {
+			found = t.awaitExit(calm, s.hasOutage, isBrief)
+			hasSkippedJobs = t.hasSkippedJobs
+		})
 	}
-	if expected := s.expectedHangs(); len(expected) > 0 {
-		await(true)
-		if found == nil || slices.Contains(expected, names.Listed(found.Identity())) {
+	expected := s.expectedHangs()
+	await(len(expected) > 0)
+	if hasSkippedJobs {
+		if found != nil && slices.ContainsFunc(expected, func(e names.Entry) bool { return isHangOf(e, *found) }) {
 			return found, err
 		}
+		await(false)
 	}
-	await(false)
 	if found != nil {
 		s.world.system.hangs.Store(names.Listed(found.Identity()), true)
 	}
 	return found, err
 }
 
-// expectedHangs returns the names of the hangs for which a brief trial is enough. Most of a whole trial tells a hang from a
-// long job at the same place, and takes many steps if the server has tickers.
-func (s *stopTrials) expectedHangs() []string {
-	all := slices.Clone(s.expected)
+// expectedHangs returns the hangs for which a brief trial is enough. That cannot tell a hang from a long job at the same place, so
+// a whole trial must have shown the hang in these very programs. A whole one takes many steps if the server has tickers.
+func (s *stopTrials) expectedHangs() (all []names.Entry) {
 	for name := range s.world.system.hangs.Range {
 		if s.isSearch {
-			all = append(all, name.(string))
+			all = append(all, names.Entry{Finding: name.(string)})
+		}
+		for _, e := range s.counted {
+			if e.Finding == name {
+				all = append(all, e)
+			}
 		}
 	}
 	return all
+}
+
+func isHangOf(e names.Entry, v checker.Violation) bool {
+	return e.Finding == names.Listed(v.Identity()) && (e.Callers == nil || e.Covers(v))
 }
 
 // endsWhenFormed is a formingProbe.
@@ -139,6 +152,8 @@ type stopTrial struct {
 	*node
 	err     error
 	samples dump.Samples // of that server
+
+	hasSkippedJobs bool // so it differs from a whole trial
 }
 
 // stopInCalm sends SIGTERM to an idle server.
@@ -236,6 +251,7 @@ func (t *stopTrial) awaitExit(calm *calmStop, hasOutage, isBrief bool) *checker.
 	if !t.outlivesInView(w.recovery()) {
 		return nil
 	}
+	t.hasSkippedJobs = isBrief
 	if !isBrief {
 		t.letJobsEnd()
 	}

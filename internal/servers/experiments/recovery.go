@@ -18,28 +18,37 @@ type crashPoint struct {
 	moment uint64 // see files.Call.Moment
 }
 
+// crashPoints returns the moments before the first and the last call of a series.
+func (c suspect) crashPoints(server sim.ProcID) (all []crashPoint) {
+	for _, call := range slices.Compact([]*files.Call{c.first, c.last}) {
+		if call.Verb != files.Store { // its time is unknown
+			all = append(all, crashPoint{server: server, moment: call.Moment})
+		}
+	}
+	return all
+}
+
 // unrecoverable returns the symptoms that also show if the server is killed before the calls of a cause, and loses nothing
 // afterwards. A second trial, which goes another way after the restart, must agree.
 func (s *syncSearch) unrecoverable(c *cause, until sim.Time) (symptoms []string) {
-	for _, call := range slices.Compact([]*files.Call{c.call.first, c.call.last}) {
-		if call.Verb == files.Store { // its time is unknown
-			continue
+	for _, at := range c.call.crashPoints(sim.ProcID(c.Node)) {
+		kill := func(placebo int) []string {
+			return s.try(&SyncTrial{border: border{placebo: placebo}, killAt: at, durable: s.durable, until: until}).symptomsOfKill(c.lossless)
 		}
-		at := crashPoint{server: sim.ProcID(c.Node), moment: call.Moment}
-		first := s.symptomsOfKill(c, at, until, 0)
+		first := kill(0)
 		if len(first) == 0 {
 			continue
 		}
-		second := s.symptomsOfKill(c, at, until, 1)
+		second := kill(1)
 		symptoms = append(symptoms, slices.DeleteFunc(first, func(symptom string) bool { return !slices.Contains(second, symptom) })...)
 	}
 	return symptoms
 }
 
-func (s *syncSearch) symptomsOfKill(c *cause, at crashPoint, until sim.Time, placebo int) (symptoms []string) {
-	t := s.try(&SyncTrial{border: border{placebo: placebo}, killAt: at, durable: s.durable, until: until})
+// symptomsOfKill returns what a trial shows after its kill, and a trial without that kill lacks.
+func (t tried) symptomsOfKill(lossless tried) (symptoms []string) {
 	for _, v := range t.shows {
-		if t.isKilled && v.at >= t.killedAt && !c.lossless.has(v) {
+		if t.isKilled && v.at >= t.killedAt && !lossless.has(v) {
 			symptoms = append(symptoms, names.Symptom(v.Violation))
 		}
 	}

@@ -2,6 +2,7 @@ package experiments
 
 // Most failures repeat a bug that has been explained. So a failure with the symptom of such a cause first gets one trial without
 // it. If the whole run then passes, it has that cause. Two bugs can share a symptom, so the symptom alone only selects the trial.
+// A durable call also hides a bug of the recovery, so a missing sync needs the kills of recovery.go too.
 
 import (
 	"cmp"
@@ -10,7 +11,6 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
-	"raftsim/internal/engine/linux/files"
 	"raftsim/sim"
 )
 
@@ -22,6 +22,9 @@ const (
 	confirmed
 	unclear // only the whole experiments can tell
 )
+
+// mostKills bounds the trials that look for a bug of the recovery. A run that needs more gets the whole experiments.
+const mostKills = 6
 
 // suspectSearch makes the trials for one run.
 type suspectSearch struct {
@@ -42,7 +45,8 @@ func (r *Run) trySuspects() error {
 	failures := slices.DeleteFunc(r.Date(r.Outcome.Violations), func(v Shown) bool { return slices.Contains(leads.Known, names.Listed(v.Identity())) })
 	slices.SortStableFunc(failures, func(a, b Shown) int { return cmp.Compare(a.at, b.at) })
 	r.isCovered = len(failures) == 0
-	s := &suspectSearch{series: r.newSeries("trying a known cause", 1+len(leads.Listed)+len(leads.Shown), math.MaxInt64), failures: failures}
+	most := 1 + len(leads.Listed) + len(leads.Shown) + mostKills
+	s := &suspectSearch{series: r.newSeries("trying a known cause", most, math.MaxInt64), failures: failures}
 	s.config.Expected, s.isDeciding = nil, true
 	result := s.check(leads.Listed)
 	r.hasCause, r.isDeciding = result == confirmed, result == unclear
@@ -65,21 +69,25 @@ func (s *suspectSearch) check(causes []names.Entry) suspicion {
 	}
 	t := s.tryWithout(removed...)
 	keepsSuspect := s.run.HadWrongClock && Steering(suspects).HasTrueClocks() && !Steering(removed).HasTrueClocks()
-	if slices.ContainsFunc(s.failures, t.has) && !keepsSuspect {
+	if slices.ContainsFunc(s.failures, t.repeats) && !keepsSuspect {
 		return cleared
 	}
 	if !t.passes() {
 		return unclear
 	}
-	met := slices.DeleteFunc(removed, func(e names.Entry) bool { return s.blameOf(e, t) == nil })
+	met := slices.DeleteFunc(slices.Clone(removed), func(e names.Entry) bool { return s.blameOf(e, t) == nil })
 	for _, e := range met {
 		if !s.isCoveredAfter(s.blameOf(e, t), suspects) {
 			continue
 		}
-		if len(met) == 1 || s.tryWithout(e).passes() {
-			s.apply(s.blameOf(e, t))
-			return confirmed
+		if len(met) > 1 && !s.tryWithout(e).passes() {
+			continue
 		}
+		if names.IsMissingSync(e.Finding) && !s.recovers(e, t, removed) {
+			return unclear
+		}
+		s.apply(s.blameOf(e, t))
+		return confirmed
 	}
 	return unclear
 }
@@ -87,10 +95,14 @@ func (s *suspectSearch) check(causes []names.Entry) suspicion {
 func (t tried) passes() bool { return t.hasVerdict && len(t.shows) == 0 }
 
 func (s *suspectSearch) tryWithout(causes ...names.Entry) tried {
+	return s.try(&SyncTrial{until: sim.Never}, causes)
+}
+
+func (s *suspectSearch) try(t *SyncTrial, without []names.Entry) tried {
 	own := s.config.SteerPast
 	defer func() { s.config.SteerPast = own }()
-	s.config.SteerPast = slices.Concat(own, names.Steering(causes))
-	return s.repeat(Change{Syncs: &SyncTrial{until: sim.Never}})
+	s.config.SteerPast = slices.Concat(own, names.Steering(without))
+	return s.repeat(Change{Syncs: t})
 }
 
 // mayExplain reports whether some failure has a symptom of a cause, and follows a fault that the cause needs.
@@ -119,20 +131,13 @@ func (s *suspectSearch) blameOf(e names.Entry, t tried) blame {
 	if !names.IsMissingSync(e.Finding) {
 		return s.blameOfFault(e, first)
 	}
-	var found *cause
-	isSeen := map[callSite]bool{}
-	for _, loss := range slices.Backward(t.losses) {
-		for i, lacksSync := range first.lackSyncs(loss.steered) {
-			call := loss.steered[i]
-			if loss.at > first.at || !lacksSync || isSeen[siteOfCall(call)] {
-				continue
-			}
-			isSeen[siteOfCall(call)] = true
-			found = t.withCall(found, e, call, loss)
-		}
-	}
-	if found == nil {
+	all := t.sparedCalls(e, first)
+	if all == nil {
 		return nil
+	}
+	found := &cause{MissingSync: t.missingSync(all[0].first, t.losses[all[0].loss-1])}
+	for _, calls := range all {
+		t.addCaller(found, calls.first.Caller)
 	}
 	return func(v *checker.Violation) {
 		found.Trials = s.trials
@@ -140,16 +145,62 @@ func (s *suspectSearch) blameOf(e names.Entry, t tried) blame {
 	}
 }
 
-// withCall adds a lost call to a cause, if the entry means it. The cause is nil before the first such call.
-func (t *SyncTrial) withCall(c *cause, e names.Entry, call *files.Call, loss powerLoss) *cause {
-	if !t.isCallOf(e, call) {
-		return c
+// sparedCalls returns the calls of an entry that the run has lost before a failure: one series for each power loss and stack,
+// those of the newest loss first.
+func (t *SyncTrial) sparedCalls(e names.Entry, v Shown) (all []suspect) {
+	isMeant := map[callSite]bool{}
+	for i, loss := range slices.Backward(t.losses) {
+		for j, lacksSync := range v.lackSyncs(loss.steered) {
+			call := loss.steered[j]
+			if loss.at > v.at || !lacksSync {
+				continue
+			}
+			site := siteOfCall(call)
+			if _, isDecided := isMeant[site]; !isDecided {
+				isMeant[site] = t.isCallOf(e, call)
+			}
+			if !isMeant[site] {
+				continue
+			}
+			if at := slices.IndexFunc(all, func(c suspect) bool { return c.loss == i+1 && c.first.Caller == call.Caller }); at >= 0 {
+				all[at].last = call
+			} else {
+				all = append(all, suspect{loss: i + 1, first: call, last: call})
+			}
+		}
 	}
-	if c == nil {
-		c = &cause{MissingSync: t.missingSync(call, loss)}
+	return all
+}
+
+// recovers reports whether kills before the calls of a missing sync show none of the failures. t has passed without some causes.
+// Each stack gets its kills at its newest power loss, and on the server that has failed if that has lost such a call.
+func (s *suspectSearch) recovers(e names.Entry, t tried, without []names.Entry) bool {
+	all := t.sparedCalls(e, s.failures[0])
+	serverOf := func(c suspect) sim.ProcID { return t.losses[c.loss-1].server }
+	if own := slices.DeleteFunc(slices.Clone(all), func(c suspect) bool { return uint64(serverOf(c)) != s.failures[0].Node }); len(own) > 0 {
+		all = own
 	}
-	t.addCaller(c, call.Caller)
-	return c
+	var until sim.Time
+	var symptoms []string
+	for _, v := range s.failures {
+		until = max(until, v.until)
+		symptoms = append(symptoms, s.symptomOf(v.Violation))
+	}
+	isOfRun := func(symptom string) bool { return slices.Contains(symptoms, symptom) }
+	isTried := map[int]bool{}
+	for _, calls := range all {
+		if isTried[calls.first.Caller] {
+			continue
+		}
+		isTried[calls.first.Caller] = true
+		for _, at := range calls.crashPoints(serverOf(calls)) {
+			killed := s.try(&SyncTrial{killAt: at, until: until}, without)
+			if !killed.isKilled || slices.ContainsFunc(killed.symptomsOfKill(t), isOfRun) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // blameOfFault is blameOf for a race or a wrong clock, and for any failure.

@@ -102,7 +102,6 @@ type Config struct {
 	// These are those of the team.
 	owner     *further.Owner
 	sightings *sightings
-	hangs     *atomic.Pointer[[]names.Entry] // those of lessons.Causes
 }
 
 // Progress is the progress of a campaign.
@@ -252,7 +251,7 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 	defer t.cancel()
 	work, endWork := context.WithCancelCause(ctx)
 	defer endWork(nil)
-	t.config.owner, t.config.sightings, t.config.meter, t.config.hangs = &t.owner, &t.sightings, newMeter(), &t.hangs
+	t.config.owner, t.config.sightings, t.config.meter = &t.owner, &t.sightings, newMeter()
 	t.describeSystems()
 	t.config.isInterrupted = isHalted.Load
 	t.config.isLate = func() bool { return isHalted.Load() || t.slots != nil && context.Cause(work) == errLate } // a run of a core takes no time
@@ -367,7 +366,7 @@ type team struct {
 
 	owner     further.Owner
 	sightings sightings
-	hangs     atomic.Pointer[[]names.Entry]
+	hangs     atomic.Pointer[[]names.Entry] // those of lessons.Causes
 
 	repeaters []repeater // by position in Config.Scenarios
 	repeating sync.Map   // each kindOfRun that a worker has begun to repeat

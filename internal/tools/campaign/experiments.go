@@ -186,20 +186,11 @@ func aboutSeed(scenario string, seed uint64) string {
 	return fmt.Sprintf("%s seed %s", scenario, scenarios.FormatSeed(seed))
 }
 
-// beginWork is called before the trials of a run.
-func (c *Config) beginWork(ctx context.Context, made *scenarios.Case, res *scenarios.Result, limit further.Limit) *further.Work {
-	work := c.Known.begin(ctx, c.owner, made, res, limit)
-	if hangs := c.hangs.Load(); hangs != nil {
-		work.Given.Shown = *hangs
-	}
-	return work
-}
-
 // supervised returns the configuration for further runs whose experiments have a limit, and try some causes first.
 func (c Config) supervised(ctx context.Context, limit further.Limit, causes []names.Entry) *Config {
 	c.Catalogue = c.Catalogue.Supervised(func(made *scenarios.Case, res *scenarios.Result) contract.Trials {
-		work := c.beginWork(ctx, made, res, limit)
-		work.Given.Shown = slices.Concat(work.Given.Shown, causes)
+		work := c.Known.begin(ctx, c.owner, made, res, limit)
+		work.Given.Shown = causes
 		return work
 	})
 	return &c
@@ -216,8 +207,11 @@ func (c *Config) repeating(ctx context.Context, res *scenarios.Result) *Config {
 // beginTrials is the scenarios.Supervisor of the runs of a worker.
 func (w *worker) beginTrials(ctx context.Context, made *scenarios.Case, res *scenarios.Result) contract.Trials {
 	t, c := w.team, &w.team.config
-	work := c.beginWork(ctx, made, res, further.Off)
-	work.Given.SkipsShownHangs = c.Time > 0 && isSteeredSeed(made.Seed)
+	work := c.Known.begin(ctx, c.owner, made, res, further.Off)
+	work.Given.IsTimed = c.Time > 0
+	if hangs := t.hangs.Load(); hangs != nil && work.Given.IsTimed {
+		work.Given.Shown, work.Given.SkipsShownHangs = *hangs, isSteeredSeed(made.Seed)
+	}
 	c.Known.Accept(made.Scenario, res, t.today)
 	if res.Verdict == scenarios.Violation {
 		for i := range res.Violations {
