@@ -6,6 +6,7 @@ import (
 	"math"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -165,6 +166,16 @@ func TestWithoutATimeTheResultsDoNotDependOnTheWorkers(t *testing.T) {
 				t.Errorf("findings %v and %v, untried %v and %v", first.Findings, s.Findings, first.Untrieds, s.Untrieds)
 			}
 		})
+	}
+}
+
+func TestThePrintedEntryOfEachCauseSteers(t *testing.T) {
+	for _, name := range []string{frequentSync, names.Race("main.(*raft).start"), "LIN/not-linearizable: " + checker.ClockMark} {
+		var known Known
+		err := known.Parse(nil, "known.toml", []byte(strings.Join(KnownLines(name), "\n")))
+		if got := names.Steering(known.causes("mixed", time.Time{})); err != nil || !slices.Equal(got, []string{name}) {
+			t.Errorf("%s: %q, %v", name, got, err)
+		}
 	}
 }
 

@@ -105,7 +105,7 @@ func (k *Known) Ignore(rule, place string) error {
 // checkForm refuses text that cannot be the name of a rule in any catalogue.
 func checkForm(rule string) error {
 	code, name, whole := strings.Cut(rule, "/")
-	if _, ok := checker.ParseProperty(code); !ok {
+	if _, ok := checker.ParseProperty(code); !ok && rule != names.RuleRace { // a race is a cause, and breaks the rule of its symptom
 		if near := meant(rule); near != "" {
 			return fmt.Errorf("no checker has the rule %q: did you mean %q?", rule, near)
 		}
