@@ -114,11 +114,13 @@ func (b budget) limit(r request, waiting int) time.Duration {
 		return 0
 	case b.whole == 0, r.task == keeping && r.isFree:
 		return unlimited
+	case r.task == keeping && b.left() > 0: // a class that is cut short tells nothing, and later tasks wait for what it takes
+		return unlimited
 	case r.task == searching && b.hasSeedsLeft:
 		least = min(confirmingRuns*r.run, r.wanted)
 	case r.task == searching:
 		limit = b.left() / time.Duration(min(waiting, lastTasks))
-	case r.task == keeping, r.harm == summary.WrongData, !b.hasSeedsLeft:
+	case r.harm == summary.WrongData, !b.hasSeedsLeft:
 		limit = b.left()
 	}
 	if limit < least {
