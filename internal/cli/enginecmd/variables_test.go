@@ -29,6 +29,8 @@ func TestLicensed(t *testing.T) {
 	for _, b := range []byte(licence + "\n") {
 		os.Stdout.Write([]byte{b})
 	}
+	t.Run(licence, func(*testing.T) {})
+	t.Run("skips "+licence, func(t *testing.T) { t.Skip("no") })
 	os.WriteFile("/data/"+licence, []byte(*token), 0o644)
 	if len(licence) == 11 && os.Getenv("MODE") == "typed" {
 		t.Errorf("it has %s and %q", licence, *token)
