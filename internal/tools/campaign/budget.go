@@ -150,6 +150,9 @@ func (b budget) affordsRepeat(r request) bool {
 // isDue reports whether the seeds will still have had their part after so much further work. Until then, a worse finding or a
 // cheaper run can arrive.
 func (b budget) isDue(r request, work time.Duration) bool {
+	if b.whole > 0 { // or it would wait until the time is over
+		work = min(work, b.left())
+	}
 	isPlenty := b.whole == 0 && r.isFree || b.whole > 0 && work <= b.left()/plentyParts
 	return isPlenty || b.spent+work < unnoticed || b.taken()+work <= (b.elapsed+work)/100*pacePercent
 }

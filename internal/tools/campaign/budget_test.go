@@ -260,6 +260,11 @@ func TestWhoGoesNext(t *testing.T) {
 	if _, _, ok := early.next([]request{exitSearch}); ok {
 		t.Error("a long search begins before the seeds have had their part")
 	}
+	late := early
+	late.elapsed, late.untilEnd = 4*time.Minute, time.Minute
+	if _, limit, ok := late.next([]request{{task: keeping, run: 10 * run, wanted: 200 * run}}); !ok || limit != unlimited {
+		t.Errorf("the class of a slow Go test gets %v, and begins: %v", limit, ok)
+	}
 	if _, limit, _ := early.next([]request{newExit}); limit != early.left()/2 {
 		t.Errorf("an exit gets %v of %v, which leaves too little for a worse finding", limit, early.left())
 	}
