@@ -223,12 +223,13 @@ func (k *Known) replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenar
 	if r.doubt == "" && unstated && r.Outcome == PassesNow {
 		r.doubt = r.untested(system.Traits, futile)
 	}
-	if doubt, isOther := DoubtOfCore(cat, f); isOther && res.Verdict != scenarios.Violation {
+	doubt, isOtherCore := DoubtOfCore(cat, f)
+	if isOtherCore && res.Verdict != scenarios.Violation {
 		r.doubt = doubt
 	} else if !unstated && r.Outcome == PassesNow && !shrink.Reseeds(cat, f.Case.Scenario) {
 		r.doubt = r.allIdle()
 	}
-	if res.Verdict != scenarios.Violation && f.Expect.Verdict != scenarios.Pass {
+	if !isOtherCore && res.Verdict != scenarios.Violation && f.Expect.Verdict != scenarios.Pass {
 		lapsed, err := declaresLess(cat, f, o.Stop, hang)
 		if err != nil {
 			return nil, err
