@@ -132,7 +132,7 @@ func TestOptionsOfServers(t *testing.T) {
 	}
 	want := strings.Fields(string(must(os.ReadFile("options.txt"))))
 	want = slices.Insert(want, slices.Index(want, "run.max_steps"), "run.early_end")
-	want = append(want, "run.fixed_clock", "run.outer_godebug", "run.runtime", "run.revision", "run.behaviour")
+	want = append(want, "run.fixed_clock", "run.outer_godebug", "run.steer_past", "run.runtime", "run.revision", "run.behaviour")
 	if !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

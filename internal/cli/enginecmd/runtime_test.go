@@ -19,29 +19,10 @@ func TestRuntimeOfGoTests(t *testing.T) {
 	}
 }
 
-const testsOfGo127 = `package mine
-
-import ("context"; "crypto/fips140"; "crypto/rand"; "encoding/json/v2"; "runtime/pprof"; "testing")
-
-func TestLeak(t *testing.T) {
-	pprof.Do(t.Context(), pprof.Labels("shard", "a], \"b\"}:"), func(context.Context) {
-		result := make(chan int)
-		go func() { result <- 1 }()
-	})
-}
-
-func TestFIPS(t *testing.T) {
-	if !fips140.Enforced() || rand.Text() == rand.Text() {
-		t.Error("the mode does not work")
-	}
-}
-
-func TestJSON(t *testing.T) { t.Fatal(json.Unmarshal([]byte("true"), new(int))) }
-`
-
 func TestFeaturesOfGo127(t *testing.T) {
 	buildsServers(t)
-	enterModule(t, map[string]string{"a_test.go": testsOfGo127})
+	tests := textOf("testdata/runtime/go127_test.go")
+	enterModule(t, map[string]string{"a_test.go": tests})
 	edit("go.mod", "go 1.24", "go 1.27\n\ngodebug fips140=only")
 	const command = "test --workers 1 --shrink 0 --experiments off "
 	simrun(t, cli.ExitPass, command+"-count 3 -run FIPS")
@@ -51,7 +32,7 @@ func TestFeaturesOfGo127(t *testing.T) {
 		t.Errorf("one error gives the files %v", files)
 	}
 	const entry = "[[known]]\nfinding = 'TEST/failed: TestJSON: %s: json unable to unmarshal JSON boolean into Go int, in mine'\nreason = 'a test'\nversion = 4\n"
-	_, source, _ := strings.CutLast(strings.TrimSpace(testsOfGo127), "\n")
+	_, source, _ := strings.CutLast(strings.TrimSpace(tests), "\n")
 	must(0, os.WriteFile("known.toml", fmt.Appendf(nil, entry, source), 0o644))
 	simrun(t, cli.ExitPass, command+"-count 10 -run JSON|FIPS --known known.toml")
 }

@@ -106,15 +106,17 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 	}
 	file = filepath.Join(t.system.dir, file)
 	set, err := programs.Open(file, flags)
+	if err != nil {
+		return nil, nil, err
+	}
 	system := cluster.NewSystem(set)
-	if err == nil && compile {
+	if compile {
 		if seedFile != nil {
 			system.PreferProgramsOf(textIn(filepath.Join(t.system.dir, *seedFile)))
 		}
-		err = system.Compile(context.Background())
-	}
-	if err != nil {
-		return nil, nil, err
+		if err := system.Compile(context.Background()); err != nil {
+			return nil, nil, err
+		}
 	}
 	system.RememberPath(file)
 	s := &subject{system: system, version: system.Version()}
