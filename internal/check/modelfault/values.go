@@ -173,8 +173,10 @@ func forms(value any, types []reflect.Type) (all []any) {
 func convert(v reflect.Value, t reflect.Type) (other reflect.Value, ok bool) {
 	isInteger := func(v reflect.Value) bool { return v.CanInt() || v.CanUint() }
 	switch {
-	case isInteger(v) && t.Kind() == reflect.String:
-		return reflect.ValueOf(fmt.Sprintf("%d", v)).Convert(t), true
+	case v.CanInt() && t.Kind() == reflect.String:
+		return reflect.ValueOf(strconv.FormatInt(v.Int(), 10)).Convert(t), true
+	case v.CanUint() && t.Kind() == reflect.String:
+		return reflect.ValueOf(strconv.FormatUint(v.Uint(), 10)).Convert(t), true
 	case v.Kind() == reflect.String && isInteger(reflect.Zero(t)):
 		if n, err := strconv.ParseInt(v.String(), 10, 64); err == nil {
 			return convert(reflect.ValueOf(n), t)
