@@ -151,6 +151,8 @@ type scheduler struct {
 	site    *site               // its place
 	count   uint64
 
+	hasToldOfDelays bool // a story without System.TellsDelays has its one line about them
+
 	observer *observer        // nil without a record
 	injected map[sim.Key]bool // the delays; nil unless the run exempts timing failures
 

@@ -132,8 +132,9 @@ func (j *judge) endWithPanic(crash *logs.Panic) ending {
 
 // findBeside adds the crash of a goroutine that does not run a test.
 func (j *judge) findBeside(crash *logs.Panic) {
-	f := panicOf(j.current(), crash)
-	f.isBeside = true
+	test, remark := j.blamed()
+	f := panicOf(test, crash)
+	f.isBeside, f.remark = true, remark
 	j.find(f)
 }
 

@@ -24,6 +24,7 @@ type judge struct {
 	// rechecks: the tests have their results. This start only shows what TestMain and the goroutines of passed tests do.
 	rechecks bool
 	watch    watch
+	owners   owners
 	hasRace  bool
 	suite    suite
 	order    *order
@@ -222,6 +223,7 @@ func (j *judge) endSilence() {
 type failure struct {
 	rule, test, text string
 	message          string // for people, if text lacks a part
+	remark           string // follows the message of a panic
 	mark             string // see marks.go
 	stacks           string // replace those in the log
 	isGrouped        bool   // they have the form of dump.GroupStacks
@@ -278,6 +280,7 @@ func (j *judge) find(f failure) {
 	if f.rule == rulePanicked {
 		calls = dump.Calls(f.stacks)
 		f.message = strings.TrimSuffix(f.text+", in "+dump.LineOfPanic(f.stacks), ", in ")
+		f.message = strings.TrimSuffix(f.message+"; "+f.remark, "; ")
 	}
 	if f.stacks != "" && !f.isGrouped {
 		if at := slices.IndexFunc(lines, panicstack.IsHead); at >= 0 {

@@ -43,6 +43,8 @@ type System struct {
 	Flags   Flags
 	// Verbose gives each result the output of its run.
 	Verbose bool
+	// TellsDelays gives a story a line for each delay and yield.
+	TellsDelays bool
 	// Stop makes a run wait for a debugger. It may be nil.
 	Stop *native.Stop
 	// Halt stops each run, whichever caller has begun it. It may be nil.

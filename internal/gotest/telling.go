@@ -1,6 +1,7 @@
 package gotest
 
-// The record and the story of a run name each delay, and what other goroutines do meanwhile.
+// The record of a run names each delay, and what other goroutines do meanwhile. A story can have thousands of delays for each
+// line of output, so it names them only on request.
 
 import (
 	"fmt"
@@ -37,8 +38,13 @@ type use struct {
 // tell tells of the delay of the current passage. It reports whether the process shall follow it.
 func (s *scheduler) tell(d sim.Disturbance) bool {
 	w, p := s.world, s.passage
-	if w.config.Narrator != nil {
+	switch {
+	case w.config.Narrator == nil:
+	case w.system.TellsDelays:
 		w.tell("!", s.wordsOf(d))
+	case !s.hasToldOfDelays:
+		s.hasToldOfDelays = true
+		w.tell("!", "the first goroutine is delayed or yields; -v shows each delay and yield")
 	}
 	if w.stage.Events == nil || len(s.followed) == native.MostFollowed {
 		return false

@@ -173,7 +173,10 @@ func TestFromFlakyTestToItsFix(t *testing.T) {
 		t.Errorf("the test has written one file, but these are kept: %q", kept)
 	}
 	simrun(t, cli.ExitPass, "explain "+small, "µs ", "in mine.vote (a_test.go:1", "at the lock, channel or variable that it uses next: goroutine ", `DEBUG is a\b`)
-	simrun(t, cli.ExitViolation, "replay --story --env DEBUG=loud "+small, "DEBUG is loud", " waits ", "--env=DEBUG=loud replay")
+	if story := simrun(t, cli.ExitViolation, "replay --story --env DEBUG=loud "+small, "DEBUG is loud", "-v shows each delay", "--env=DEBUG=loud replay"); strings.Contains(story, " waits ") {
+		t.Errorf("the story has delays without -v:\n%s", story)
+	}
+	simrun(t, cli.ExitViolation, "replay --story -v "+small, " waits ")
 	simrun(t, cli.ExitViolation, "replay --explicit lines.seed "+whole, "this is the same run")
 
 	must(0, os.WriteFile("notes.txt", nil, 0o600)) // other files of the module do not change a run

@@ -149,6 +149,7 @@ func compileOnce(t *testing.T) {
 			return err
 		}
 		first.Flags, first.Verbose, first.Status, first.Halt = s.Flags, s.Verbose, s.Status, s.Halt
+		first.TellsDelays = s.TellsDelays
 		*s = first
 		return nil
 	}

@@ -216,6 +216,7 @@ func (s *source) newTests(r subject.Request, m remembered, name string, flags go
 	if !r.Runs {
 		return system, nil
 	}
+	system.TellsDelays, _ = r.Command.Flags().GetBool("verbose") // a command without that flag tells no story
 	if err := s.debug.prepareTests(r.Command, system); err != nil {
 		return nil, err
 	}

@@ -16,6 +16,11 @@ type Scheduler interface {
 	BeginsTest(*Child) (seed uint64)
 	// StartsChild is called before a child runs. It returns the seed of its random numbers.
 	StartsChild(*Child) (seed uint64)
+	// Owns is called when a test or subtest of the first process begins. It returns a number above 0 for it.
+	Owns(test string) (owner int)
+	// Crashes is called before a goroutine of that process prints its panic or fatal error. It gets the number of the test
+	// from which the goroutine descends, or 0.
+	Crashes(owner int)
 	// OutlivesPanics reports whether the panic of a goroutine that does not run a test ends only that goroutine. Children never do.
 	OutlivesPanics() bool
 	// Passes is called at the first passage of a place, and then as its answers say.
@@ -116,6 +121,16 @@ func (p *Process) inTest(c *call) int64 {
 	case overlay.SimShows:
 		if child == nil {
 			p.config.Output(words[:min(uint64(c.Args[2]), uint64(len(words)))])
+		}
+		return 0
+	case overlay.SimOwns:
+		if child != nil {
+			return 0
+		}
+		return int64(s.Owns(string(p.peek(word(words, 0), c.Args[2]))))
+	case overlay.SimCrashes:
+		if child == nil {
+			s.Crashes(int(c.Args[2]))
 		}
 		return 0
 	case overlay.SimPanics:

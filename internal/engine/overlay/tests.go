@@ -20,8 +20,10 @@ const (
 
 // These are further kinds of abi.SimPlace.
 const (
-	SimShows  = abi.SimBeginsTest + 1 + iota // the frames hold output; the third argument is its length
-	SimPanics                                // a goroutine panics that does not run a test; with the result 1, the program goes on
+	SimShows   = abi.SimBeginsTest + 1 + iota // the frames hold output; the third argument is its length
+	SimPanics                                 // a goroutine panics that does not run a test; with the result 1, the program goes on
+	SimOwns                                   // a test or subtest begins; the first word is the address of its name, the third argument its length, and the result its number
+	SimCrashes                                // a goroutine crashes; the third argument is the number of the test from which it descends, or 0
 )
 
 // FailureLine is followed by the name of a test. It comes before the message with which that test fails.
@@ -37,10 +39,11 @@ const noteOnAllocations = "raftsim: AllocsPerRun can count more than in go test:
 func (l *library) addTests() {
 	l.files["runtime/simtests.go"] = textOf("tests.go")
 	l.declarePlaces("net", "os")
-	l.declare("simtests.go", []string{"testing"}, "simBeginTest()", "simCountsAllocations(change int)", "simLookAtTimeout()", "simTellDeadline()", "simAside(int32)")
+	l.declare("simtests.go", []string{"testing"}, "simBeginTest()", "simOwn(test string)", "simCountsAllocations(change int)", "simLookAtTimeout()", "simTellDeadline()", "simAside(int32)")
 	l.files["runtime/simdeadlocks.go"] = textOf("deadlocks.go")
 	l.addPrograms()
 	l.addFailures()
+	l.addOwners()
 	l.addYields()
 	l.addActs()
 	l.insert(
@@ -82,6 +85,20 @@ func (l *library) addFailures() {
 		before("testing/testing.go", `if p.lastName == "" {`, "simShowWriter()"),
 		change{"testing/match.go", matches, fmt.Sprintf("if len(m) > 0 && len(name) > len(m) && strings.HasSuffix(m[len(m)-1], %q) { return false, false }; %s", OnlyThis, matches)},
 	)
+}
+
+// addOwners tells the host which test has started a goroutine that crashes. The new fields fit into the padding of their structures.
+func (l *library) addOwners() {
+	l.files["runtime/simowners.go"] = textOf("owners.go") + fmt.Sprintf("\nconst simOwns, simCrashes = %d, %d\n", SimOwns, SimCrashes)
+	l.insert(
+		change{"runtime/simlocks.go", "// the top-level test from which it descends", "owner int32"},
+		change{"runtime/simlocks.go", "// of the goroutine that has set it", "owner int32"},
+		change{"runtime/time.go", "func (t *timer) unlockAndRun(", "simFiringOwner = t.sim.owner"},
+		change{"runtime/panic.go", "func startpanic_m(", "simTellCrash()"},
+		change{"testing/testing.go", "func tRunner(", "if t.level > 0 { simOwn(t.name) }"},
+	)
+	const ofTimer = "test: getg().sim.test"
+	l.replace(change{"runtime/simclock.go", ofTimer, ofTimer + ", owner: getg().sim.owner"})
 }
 
 // addPrograms lets tests start programs. The host decides what a name means that is not in the PATH.
