@@ -28,6 +28,8 @@ type slowPackages struct {
 	skips  bool                                  // TestLater, unless it fails
 	works  func(lines string) bool               // whether TestBulk takes CPU time; nil for always
 	inBulk func() error                          // after the limit
+
+	others, bulk time.Duration // the CPU times that a run reports; without bulk, TestBulk reports its real time
 }
 
 type slowPackage struct {
@@ -45,12 +47,16 @@ func (p slowPackage) Run(_ *sim.Vocabulary, c scenarios.Task) (*contract.Outcome
 		}
 	}
 	withBulk := name == "a" && !strings.HasSuffix(lines, "TestBulk")
-	if listener, ok := c.Bounds.Stop.(scenarios.TestListener); ok && withBulk {
-		if p.all.works != nil && !p.all.works(lines) {
-			listener.(interface{ MeasureWith(func() time.Duration) }).MeasureWith(func() time.Duration { return 0 })
-		}
+	listener, isWatched := c.Bounds.Stop.(scenarios.TestListener)
+	used := p.all.others
+	isIdle := p.all.works != nil && !p.all.works(lines)
+	if isWatched && (!withBulk || isIdle || p.all.bulk > 0) {
+		listener.(interface{ MeasureWith(func() time.Duration) }).MeasureWith(func() time.Duration { return used })
+	}
+	if isWatched && withBulk {
 		listener.Running([]string{"TestIdle", "TestBulk"})
-		time.Sleep(2 * p.all.config.PutLast)
+		used += p.all.bulk
+		time.Sleep(max(2*p.all.config.PutLast, p.all.bulk))
 		if listener.Stopped() || p.all.inBulk() != nil {
 			return nil, new(sim.StoppedError)
 		}
@@ -92,6 +98,26 @@ func TestSlowTestIsPutLast(t *testing.T) {
 	p.config.PutLast = 0
 	if inOrder := must(campaign.Do(t.Context(), p.config)); inOrder.Digest != s.Digest {
 		t.Error("the order has changed the digest")
+	}
+}
+
+func TestSlowTestGetsItsShare(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct {
+		others, bulk time.Duration
+		want         string // the seeds; those without TestBulk have a dash
+	}{
+		"after two limits that are too short": {others: 4 * ms, bulk: 7 * ms, want: "1- 2- 3- 4- 5- 6- 7- 8- 1 9- 2 3 4 5 6 7 8 9"},
+		"faster than the others":              {others: 20 * ms, bulk: 3 * ms / 2, want: "1- 1 2 3 4 5 6 7 8 9"},
+	} {
+		p := newSlowPackages()
+		p.config.Scenarios, p.config.Seeds.Last = []string{"a"}, 9
+		p.others, p.bulk = c.others, c.bulk
+		s := must(campaign.Do(t.Context(), p.config))
+		got := strings.NewReplacer("a1 TestIdle TestBulk ", "", " TestBulk", "-", "a", "").Replace(strings.Join(p.runs, " "))
+		if got != c.want || s.Verdicts != [3]uint64{scenarios.Pass: 9} {
+			t.Errorf("%s: runs %q, verdicts %v", name, got, s.Verdicts)
+		}
 	}
 }
 

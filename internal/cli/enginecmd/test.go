@@ -115,7 +115,7 @@ func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *
 	t.campaign.Experiments = usualExperiments
 	flags.Var(&t.campaign.Experiments, "experiments", "look this long for the class of each failure; off, or all for no limit")
 	flags.DurationVar(&t.campaign.Hang, "hang", 0, "give up a run that takes longer, and go on with the other tests (exit code 70); 0 for no limit")
-	flags.DurationVar(&t.campaign.PutLast, "put-last", usualPutLast, "if a test takes more CPU time, the others get all their seeds first; 0 keeps the order")
+	flags.DurationVar(&t.campaign.PutLast, "put-last", usualPutLast, "if a test takes more CPU time, seeds first run without it, and it gets half of the time; 0 keeps the order")
 	flags.BoolVar(&t.json, "json", false, "print the events of go test -json")
 	for _, idle := range idleFlags {
 		flags.String(idle.name, idle.values[0], "")

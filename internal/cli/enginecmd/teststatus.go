@@ -139,7 +139,7 @@ func (r *liveReport) news(run campaign.Run, v checker.Violation, file string) st
 
 // PutLast implements campaign.TestWatcher.
 func (r *liveReport) PutLast(scenario, test string) {
-	r.note(scenario, fmt.Sprintf("%s takes more than %v of CPU time (--put-last), so the other tests get their seeds first", test, r.campaign.PutLast))
+	r.note(scenario, fmt.Sprintf("%s takes more than %v of CPU time (--put-last), so seeds first run without it", test, r.campaign.PutLast))
 }
 
 // BeginsLast implements campaign.TestWatcher.

@@ -33,7 +33,7 @@ type Config struct {
 	Set     []string // assignments of options, in the format of scenarios.Options.Set
 	// Hang: report a run that takes longer, and continue with the others; 0: no limit.
 	Hang time.Duration
-	// PutLast: if a Go test takes longer, the other tests get all their seeds first; 0: keep the order. It has no effect with
+	// PutLast: if a Go test takes longer, seeds first run without it (see putlast.go); 0: keep the order. It has no effect with
 	// StopAt or Journal.
 	PutLast time.Duration
 	// NoSecondRun: a failing run is not repeated, so the campaign misses a system that is not deterministic.
@@ -273,6 +273,7 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 	}
 	collector.queueStored()
 	t.last.heavy, t.last.probes.failures = map[string][]string{}, map[probe][]string{}
+	t.last.tolerated = map[string]time.Duration{}
 	t.startBuilds(ctx)
 	go t.endInTime(work, endWork)
 	for range c.Workers {
@@ -411,15 +412,18 @@ type result struct {
 	// These are for Go tests, see putlast.go.
 	without    string // see Run
 	isPreview  bool
-	needsWhole bool     // see lastRun.isNeeded
-	dependent  []string // see testRuns.dependentIn
-	rest       *result  // a further run of the seed, without some tests; may be nil
+	needsWhole bool          // see lastRun.isNeeded
+	used       time.Duration // the CPU time of a preview
+	waitsAgain bool          // its limit has stopped an early run, so it has no result
+	dependent  []string      // see testRuns.dependentIn
+	rest       *result       // a further run of the seed, without some tests; may be nil
 }
 
 // job is a run for a worker.
 type job struct {
 	index uint64
-	last  *lastRun // nil unless it was put last
+	last  *lastRun      // nil unless it was put last
+	limit time.Duration // of the CPU time of each test, if that run goes before further previews; or else 0
 }
 
 // take hands out the next run. ok is false if there is none. It always hands out the first runs,

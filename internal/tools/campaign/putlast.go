@@ -1,8 +1,11 @@
 package campaign
 
 // After a Go test has taken longer than Config.PutLast, each seed of its package first gets a preview: a run without that
-// test. The whole runs come last, and replace the previews. So a campaign that ends has the runs that it has without previews,
+// test. The whole runs come later, and replace the previews. So a campaign that ends has the runs that it has without previews,
 // and still finds what tests do to each other. A preview counts only if its whole run is not made, or lacks its failure.
+//
+// The previews may never end, so whole runs get as much CPU time as the previews have taken. The slow test may never end
+// either. So such an early run has a limit, which doubles each time that it stops a run.
 
 import (
 	"path"
@@ -10,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
@@ -22,7 +26,7 @@ type TestWatcher interface {
 	Failed(run Run, v checker.Violation)
 	// PutLast gets a test that has taken longer than Config.PutLast.
 	PutLast(scenario, test string)
-	// BeginsLast is called before each run that was put last.
+	// BeginsLast is called before each run that was put last, once no further preview goes before it.
 	BeginsLast(scenario string)
 }
 
@@ -36,6 +40,10 @@ type lastRuns struct {
 	waiting []*lastRun
 	probes  probes
 
+	credit    time.Duration            // the CPU time of the previews, less that of the early runs
+	tooShort  time.Duration            // the highest limit that has stopped an early run
+	tolerated map[string]time.Duration // by scenario: replaces a lower Config.PutLast; see settle
+
 	haveBegun atomic.Bool
 	limits    sync.Map // a time.Duration by testOf; see raisedLimit
 }
@@ -46,6 +54,7 @@ type lastRun struct {
 	index    uint64
 	isNeeded bool // also after Config.Time; only this seed may make its test endless
 
+	took       time.Duration       // the CPU time of its preview
 	without    string              // of its preview
 	violations []checker.Violation // of its preview
 }
@@ -55,7 +64,7 @@ func lastRunOf(r result) *lastRun {
 	if !r.isPreview {
 		return nil
 	}
-	last := &lastRun{index: r.index, isNeeded: r.needsWhole, without: r.without}
+	last := &lastRun{index: r.index, isNeeded: r.needsWhole, took: r.used, without: r.without}
 	if r.result != nil {
 		last.violations = slices.Clone(r.result.Violations)
 	}
@@ -69,10 +78,12 @@ func (t *team) putsLast(index uint64) bool {
 	return c.Journal == nil && len(c.StopAt) == 0 && (index < t.least || !t.hasLessTimeThan(c.Time/2))
 }
 
-func (l *lastRuns) heavyIn(scenario string) []string {
+// heavyIn returns the heavy tests of a scenario, and the CPU time above which another one is heavy.
+func (t *team) heavyIn(scenario string) (tests []string, limit time.Duration) {
+	l := &t.last
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	return l.heavy[scenario]
+	return l.heavy[scenario], max(t.config.PutLast, l.tolerated[scenario])
 }
 
 // addHeavy returns all heavy tests of a scenario. The second heavy row of a table stands for the whole table.
@@ -101,6 +112,23 @@ func (l *lastRuns) add(run *lastRun) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	l.waiting = append(l.waiting, run)
+	l.credit += run.took
+}
+
+// settle takes the end of an early run, which has used some CPU time. If its limit has stopped it, it waits again. If its heavy
+// tests have taken less time than the others, previews only double the work, so the scenario gets no more.
+func (l *lastRuns) settle(j job, scenario string, used time.Duration, isStopped bool) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	l.credit += j.limit - used
+	switch {
+	case isStopped:
+		l.tooShort = max(l.tooShort, j.limit)
+		l.waiting = slices.Insert(l.waiting, 0, j.last)
+	case used < 2*j.last.took:
+		delete(l.heavy, scenario)
+		l.tolerated[scenario] = max(l.tolerated[scenario], 2*used)
+	}
 }
 
 // takeLast hands out a run that was put last, if its turn has come.
@@ -119,9 +147,16 @@ func (t *team) takeLast() (j job, ok bool) {
 	}
 	j = job{index: l.waiting[0].index, last: l.waiting[0]}
 	if next < t.total && next < j.index+mostHeld && t.putsLast(next) {
+		j.limit = 2 * max(t.config.PutLast, l.tooShort)
+	}
+	if j.limit > 0 && l.credit < j.limit {
 		return job{}, false
 	}
 	l.waiting = l.waiting[1:]
+	if j.limit > 0 {
+		l.credit -= j.limit
+		return j, true
+	}
 	l.haveBegun.Store(true)
 	if watcher := t.config.Tests; watcher != nil {
 		scenario, _ := t.at(j.index)

@@ -63,15 +63,21 @@ type runningTest struct {
 	usedBefore time.Duration
 }
 
-// make returns the result of the seed, or its preview. last is nil unless the seed has had a preview.
-func (r *testRuns) make(last *lastRun) result {
-	t := r.worker.team
+// make returns the result of the seed, or its preview.
+func (r *testRuns) make(j job) result {
+	t, last, limit := r.worker.team, j.last, j.limit
 	var heavy []string
-	var limit time.Duration
 	if last == nil && t.putsLast(r.index) {
-		heavy, limit = t.last.heavyIn(r.scenario), t.config.PutLast
+		heavy, limit = t.heavyIn(r.scenario)
 	}
 	made, wasStopped := r.run("", heavy, limit), false
+	if j.limit > 0 {
+		isStopped := !r.stopped.IsZero() && !r.hangs
+		t.last.settle(j, r.scenario, r.used(), isStopped)
+		if isStopped {
+			return result{waitsAgain: true}
+		}
+	}
 	for !r.stopped.IsZero() && !r.hangs {
 		stoppedIn, suspects := r.running, r.suspects(heavy, limit)
 		if len(suspects) == 0 { // the program does not obey -test.skip
@@ -99,7 +105,7 @@ func (r *testRuns) make(last *lastRun) result {
 	switch {
 	case made.err.stopped() != nil:
 	case len(heavy) > 0:
-		made.isPreview, made.needsWhole = true, wasStopped || made.result == nil
+		made.isPreview, made.needsWhole, made.used = true, wasStopped || made.result == nil, r.used()
 		made.err = nil // the whole run will have it
 	case r.hangs && made.err != nil:
 		made.rest = r.afterHang()
@@ -233,7 +239,7 @@ const raisedLimit = 8
 
 func (r *testRuns) limitOf(test runningTest, usual time.Duration) time.Duration {
 	if raised, ok := r.worker.team.last.limits.Load(testOf{scenario: r.scenario, name: test.name}); ok && !r.isProbe {
-		return raised.(time.Duration)
+		return max(usual, raised.(time.Duration))
 	}
 	return usual
 }

@@ -74,6 +74,10 @@ func (w *worker) work(ctx context.Context) {
 		if !w.run.CompareAndSwap(index+1, 0) {
 			return // the collector has reported the run and started another worker
 		}
+		if r.waitsAgain {
+			t.slots.give(1)
+			continue
+		}
 		r.took = t.awake.at(time.Now()) - time.Duration(w.since.Load())
 		if r.err == nil && !t.stopped.Load() {
 			r.err = t.checkRepeat(ctx, r)
@@ -98,7 +102,7 @@ func (w *worker) makeOrEnd(ctx context.Context, runner *scenarios.Runner, j job)
 	c, index := &w.team.config, j.index
 	k, seed := w.team.at(index)
 	if name := c.Scenarios[k]; selectorOf(c.Catalogue, name) != nil { // their code runs in another process
-		return (&testRuns{ctx: ctx, worker: w, runner: runner, index: index, scenario: name, seed: seed}).make(j.last)
+		return (&testRuns{ctx: ctx, worker: w, runner: runner, index: index, scenario: name, seed: seed}).make(j)
 	}
 	returned := false
 	defer func() {
