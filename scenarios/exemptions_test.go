@@ -32,9 +32,6 @@ var exemptRuns = []struct {
 	{"calm", 1, "cluster.step_cost=5ms", "overload work-takes-time", false},
 	{"calm", 3, "cluster.step_cost=5ms", "overload work-takes-time", true},
 	{"partitions", 1, "cluster.step_cost=5ms", "lossy-links work-takes-time", true},
-	// Each link loses 29 % of its messages. The leader commits all the time, but one client's forwarded
-	// requests are lost six times in a row. The followers send each other nothing, so their links work.
-	{"partitions", 91002599, "", "lossy-forwarding", false},
 	{"mixed", 2, "workload.attempt_timeout=20ms", "slow-in-faults slow-answers", false},
 	{"harsh", 3, "cluster.async_apply=true cluster.apply_delay=50ms", "short-faults few-places", true},
 	{"partitions", 1, "network.bandwidth=5000", "slow-in-faults lossy-links slow-answers", true},
@@ -111,10 +108,10 @@ func TestRunsNameTheirExemptions(t *testing.T) {
 	}
 }
 
-// TestRunsEndAtAViolation uses selected-judges, and package world uses waits-for-disk, lost-reads and
+// TestRunsEndAtAViolation uses selected-judges, and package world uses waits-for-disk, lost-reads, lossy-forwarding and
 // changing-options. The later exemptions are those of real servers and Go tests.
 func TestEachExemptionOfRaftHasARun(t *testing.T) {
-	named := []string{"waits-for-disk", "selected-judges", "lost-reads", "changing-options"}
+	named := []string{"waits-for-disk", "selected-judges", "lost-reads", "lossy-forwarding", "changing-options"}
 	for _, tc := range exemptRuns {
 		if !tc.long {
 			named = append(named, strings.Fields(tc.want)...)

@@ -51,9 +51,14 @@
 // keep finding a server silent, the first one asks it too, because they may wait for it there. Follower
 // reads and stale reads have turns of their own, and follow no hints.
 //
+// The first command is the earliest one that is under way. If no command gets a result, the client makes
+// sure that the first one reaches each server. A server that it has not asked for six times
+// Config.AttemptTimeout is next. If the client gives up the first command, the following one asks such a
+// server at once.
+//
 // With Config.Locate the client asks who leads before it sends operations that need the leader
-// ([Locate]). With Config.Refresh it also learns which servers there are, from hints and from lists
-// of the members.
+// ([Locate]), and again if that leader is busy twice in a row. With Config.Refresh it also learns which
+// servers there are, from hints and from lists of the members.
 package client
 
 import (
@@ -192,6 +197,7 @@ type Client struct {
 
 	routes  routes
 	lookup  lookup
+	search  search
 	session uint64 // 0: no session is known
 	last    uint64 // number of the session's last command, or of its opening
 	givenUp int    // openings given up since the last session
@@ -228,6 +234,7 @@ func (c *Client) Reset(cfg Config) error {
 		offset: firstOffset(&cfg),
 		given:  given,
 		routes: routes{cursor: cursor, reader: cursor, home: cfg.Servers[cursor], rest: c.routes.rest},
+		search: search{visits: c.search.visits[:0]},
 		ops:    c.ops[:0],
 	}
 	c.routes.trustAll(len(cfg.Servers))
@@ -350,6 +357,7 @@ func (c *Client) HandleReply(now int64, r *Reply, env Env) {
 		}
 		op.busy = !op.busy
 		c.pause(op)
+		c.doubtLeader(op, env)
 	case r.Status == ReplyTooLarge && op.request.Kind != KindOpen:
 		c.tooLarge(i, env)
 	case r.Status == ReplyUnavailable:

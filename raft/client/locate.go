@@ -54,6 +54,19 @@ func (c *Client) locates(op *operation) bool {
 // wait holds an operation until a leader is found, and starts a lookup unless one is active.
 func (c *Client) wait(op *operation, env Env) {
 	op.phase, op.wake = phaseLocating, math.MaxInt64
+	c.startLookup(op, env)
+}
+
+// doubtLeader is called when a server was busy. A leader that has been replaced may not know it, and is busy for ever
+// once its log is full. So after every second refusal the client asks who leads. It does not wait for the answer.
+func (c *Client) doubtLeader(op *operation, env Env) {
+	if c.locates(op) && !op.busy {
+		c.startLookup(op, env)
+	}
+}
+
+// startLookup starts a lookup unless one is active.
+func (c *Client) startLookup(op *operation, env Env) {
 	if c.lookup.seq == 0 {
 		c.lookup.seq = op.request.Seq
 		c.lookUp(env)
@@ -88,6 +101,7 @@ func (c *Client) told(r *Reply, env Env) {
 	l := &c.lookup
 	if r.Client == c.cfg.Client {
 		c.learn(r.Members)
+		c.followLaterLeader(r)
 	}
 	if l.seq == 0 || l.pause || r.Client != c.cfg.Client || r.Seq != l.request.Seq || r.Attempt != l.attempt {
 		if c.cfg.Refresh == 0 {
@@ -107,6 +121,15 @@ func (c *Client) told(r *Reply, env Env) {
 		l.pause = true
 		l.wake = later(c.now, int64(c.cfg.RetryDelay))
 		c.vain(len(c.cfg.Servers)) // counts as an attempt at every server
+	}
+}
+
+// followLaterLeader replaces the leader by one of a later term, even if the lookup is over. The servers that answer
+// first may always be those that follow a replaced leader.
+func (c *Client) followLaterLeader(r *Reply) {
+	hasFoundLeader := c.cfg.Locate != LocateHints && c.routes.leader != 0
+	if hasFoundLeader && r.Term > c.routes.term && c.Knows(r.Leader) {
+		c.routes.leader, c.routes.term = r.Leader, r.Term
 	}
 }
 
@@ -135,7 +158,9 @@ func (c *Client) lookupDue(env Env) {
 
 // found ends the lookup and sends the waiting operations to the leader.
 func (c *Client) found(env Env) {
-	c.routes.leader = c.lookup.leader
+	if c.routes.leader == 0 || c.lookup.term >= c.routes.term {
+		c.routes.leader, c.routes.term = c.lookup.leader, c.lookup.term
+	}
 	c.lookup.seq = 0
 	for i := c.waits(0); i >= 0; {
 		seq := c.ops[i].request.Seq

@@ -144,6 +144,7 @@ func (c *Client) attempt(i int, env Env) {
 		c.counters.Detours++
 	}
 	op.asked[op.request.Attempt%remembered] = op.server
+	c.noteVisit(op)
 	op.phase = phaseSent
 	op.wake = later(c.now, int64(c.cfg.AttemptTimeout))
 	c.counters.Attempts++
@@ -165,6 +166,9 @@ func (c *Client) complete(i int, r *Reply, env Env) {
 	}
 	c.seen = max(c.seen, r.Index)
 	c.fruitless = 0
+	if op.request.Kind != KindRead {
+		c.search.end()
+	}
 	opened, read := op.request.Kind == KindOpen, op.request.Read
 	c.incoming = *r
 	c.incoming.Seq = op.request.Seq
@@ -226,7 +230,11 @@ func (c *Client) abandon(i int, why Reason, env Env) {
 		c.attempt(c.add(KindOpen, ReadLog, nil), env)
 		return
 	}
+	wasFirst := op == c.firstCommand()
 	c.remove(i)
+	if wasFirst && why == ReasonTimeout {
+		c.passOnSearch()
+	}
 	if i := c.opening(); i >= 0 && !c.holds() && c.givenUp < maxGivenUp {
 		c.remove(i)
 		c.givenUp++

@@ -11,6 +11,7 @@ type routes struct {
 	reader int    // position in the rotation for follower and stale reads
 	home   uint64 // the server that answered last; operations begin there if no leader is known
 	leader uint64 // the last known leader, 0 if unknown
+	term   uint64 // of the leader that a lookup has named last
 
 	// rest holds, by position in the rotation, the time until which the client skips a server that
 	// did not answer in time. Without this, a client with several dead servers would spend most of
@@ -127,7 +128,7 @@ func (c *Client) guideFirstCommand(op *operation) {
 	if op.request.Kind != KindCommand {
 		return
 	}
-	first := &c.ops[slices.IndexFunc(c.ops, func(o operation) bool { return o.request.Kind == KindCommand })]
+	first := c.firstCommand()
 	if first == op || slices.Contains(first.asked[:], op.server) {
 		return
 	}
@@ -182,6 +183,9 @@ func (c *Client) rotate(op *operation) {
 	op.server = c.cfg.Servers[op.place]
 	if c.cfg.place(op.awaitedAt) >= 0 && !slices.Contains(op.asked[:], op.awaitedAt) {
 		op.server = op.awaitedAt
+	}
+	if server := c.overdue(op, op.asked[op.request.Attempt%remembered]); server != 0 {
+		op.server = server
 	}
 	op.awaitedAt = 0
 	if op.request.Read.Local() {

@@ -512,7 +512,7 @@ func (c *Client) gaveUp(seq uint64, why client.Reason) {
 	c.starts.ended(seq)
 	c.home.gives()
 	c.attempts.givesUp(seq)
-	c.conduct.abandoned(seq)
+	c.conduct.abandoned(seq, c.kernel.Now())
 	c.waits.end(seq, c.kernel.Now())
 	if why == client.ReasonExpired {
 		c.tenure.ended(c.id, seq, c.kernel.Now())

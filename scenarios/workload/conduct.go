@@ -30,6 +30,7 @@ type conduct struct {
 	registry uint64   // the last registry that it asked
 	last     uint64   // number of the last operation that it sent
 	lastAt   sim.Time // when it sent it
+	gaveUpAt sim.Time // when it last gave up an operation
 	broken   error
 }
 
@@ -71,7 +72,7 @@ func (h *conduct) reset(cfg client.Config, core interface{ Knows(server uint64) 
 	if cfg.RetryDelay == 0 {
 		cfg.RetryDelay = max(cfg.AttemptTimeout/8, 1)
 	}
-	*h = conduct{cfg: cfg, servers: len(cfg.Servers), registries: len(cfg.Registries), core: core}
+	*h = conduct{cfg: cfg, servers: len(cfg.Servers), registries: len(cfg.Registries), core: core, gaveUpAt: sim.Never}
 	h.cfg.Servers, h.cfg.Registries = nil, nil
 }
 
@@ -130,7 +131,8 @@ func (h *conduct) judgeBeginning(p *pursuit, server uint64, now sim.Time) {
 
 // judgeRetry judges the next attempt of an operation.
 func (h *conduct) judgeRetry(p *pursuit, server uint64, now sim.Time) {
-	if (p.next == askLeader || p.next == askEither) && now < p.at {
+	mayTakeOver := p.command && now == h.gaveUpAt // as the first command
+	if (p.next == askLeader || p.next == askEither) && now < p.at && !mayTakeOver {
 		if server != p.hint {
 			h.fail(now, "asks %s for #%d, although %s has named n%d as the leader", name(server), p.seq, name(p.server), p.hint)
 		}
@@ -139,6 +141,8 @@ func (h *conduct) judgeRetry(p *pursuit, server uint64, now sim.Time) {
 	}
 	p.redirects, p.again, p.unsure = 0, p.next == askAgain, p.next == askAny
 	switch {
+	case mayTakeOver:
+		p.again, p.unsure = false, true
 	case now != p.at:
 		h.fail(now, "makes attempt %d of #%d, which is due at %v", p.attempt+1, p.seq, time.Duration(p.at))
 	case p.again && server != p.server:
@@ -285,8 +289,9 @@ func (h *conduct) ends(seq uint64) {
 
 // abandoned notes that the client has given up an operation. It may also have given up the session
 // that the operation was waiting for.
-func (h *conduct) abandoned(seq uint64) {
+func (h *conduct) abandoned(seq uint64, now sim.Time) {
 	h.ends(seq)
+	h.gaveUpAt = now
 	for i := range h.ops {
 		if h.ops[i].opens {
 			h.ops[i].stopped = true

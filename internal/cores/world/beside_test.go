@@ -1,6 +1,7 @@
 package world_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -24,7 +25,6 @@ type besideRow struct {
 
 	scenario string // empty for plainCase
 	seed     uint64
-	file     string   // a seed file in place of the seed
 	set      string   // assignments of options, between spaces
 	lines    []string // disturbances
 	watch    facts.Selection
@@ -93,7 +93,7 @@ func exemptionsInFaults() []besideRow {
 		},
 		{
 			exemption: checker.ExemptLossyForwarding, name: "the leader serves no other client either",
-			scenario: "partitions", file: "../../../testdata/lossy-forwarding.seed",
+			set: "run.window=30s cluster.forward=true", lines: forwardsOfOneClientAreLost(),
 			bug: planted{bug: losingCommands, from: 10 * second, until: 30 * second}, want: "LIVE/quorum-without-answer",
 		},
 		{
@@ -112,6 +112,18 @@ func exemptionsInFaults() []besideRow {
 			config: neverAskAgain, want: "LIVE/no-progress",
 		},
 	}
+}
+
+// forwardsOfOneClientAreLost cuts c1 off from the leader, and loses all that the followers forward for it.
+func forwardsOfOneClientAreLost() []string {
+	const operations, attempts = 20, 10
+	lines := []string{"cut c1>n1 #0 = at 0s for 30s both-ways"}
+	for seq := 1; seq <= operations; seq++ {
+		for attempt := range attempts {
+			lines = append(lines, fmt.Sprintf("lost n2>n1 forward t1.%d #%d = yes", seq, attempt), fmt.Sprintf("lost n3>n1 forward t1.%d #%d = yes", seq, attempt))
+		}
+	}
+	return lines
 }
 
 // exemptionsAfterFaults excuse a demand of the last phase.

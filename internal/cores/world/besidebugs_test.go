@@ -1,7 +1,6 @@
 package world_test
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -175,9 +174,6 @@ func (row *besideRow) run(t *testing.T, bugs []planted, change func(*contract.Co
 
 func (row *besideRow) caseIn(t *testing.T, cat *scenarios.Catalogue, scenario string) *scenarios.Case {
 	t.Helper()
-	if row.file != "" {
-		return caseOfFile(t, cat, row.file)
-	}
 	c, err := cat.Case(scenario, row.seed)
 	if err != nil {
 		t.Fatal(err)
@@ -200,17 +196,4 @@ func (row *besideRow) caseIn(t *testing.T, cat *scenarios.Catalogue, scenario st
 	}
 	sim.SortDisturbances(c.Overrides)
 	return c
-}
-
-func caseOfFile(t *testing.T, cat *scenarios.Catalogue, name string) *scenarios.Case {
-	t.Helper()
-	text, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	f, err := cat.ParseSeedFile(name, text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return f.Case
 }
