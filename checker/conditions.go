@@ -41,6 +41,8 @@ func conditions() map[string]string {
 		"LIVE/leads-without-quorum": "Another core must declare CheckQuorum, and has 4 election timeouts after the last message of a majority.",
 		"LIVE/later-term-ignored":   "Unless the core declares Strict, it may ignore responses of servers outside its configuration.",
 		"LIVE/transfer-not-begun":   onlyIfStrict,
+		"LIVE/transfer-without-effect": "If the core declares AppliedConfigurations, the target may refuse until it has applied " +
+			"the last change of the membership.",
 		"LIVE/leader-without-effect": "All the time, one server leads, has committed an entry of its term, transfers nothing, and reaches a working " +
 			"majority. The client reaches it. No member that works and reaches both of them stores, commits or applies anything, except new entries " +
 			"of the leader. The bound has one attempt_timeout, and two more for each other server. The rule also applies without pre-vote and " +

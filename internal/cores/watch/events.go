@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"cmp"
 	"time"
 
 	"raftsim/checker"
@@ -310,6 +311,9 @@ func (n *Server) MessageArrived(m *raft.Message) {
 		n.watcher.Story.MessageArrived(&n.Told, m)
 		n.messageArrived(m)
 		n.accounts.MessageArrived(m)
+		if m.Type == raft.MsgApp && m.Term >= n.Status.Term {
+			n.Reported.AppendTerm = cmp.Or(n.Reported.AppendTerm, m.Term)
+		}
 		if m.Type == raft.MsgSnap {
 			n.watcher.progress.ChunkArrived()
 		}

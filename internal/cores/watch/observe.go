@@ -79,11 +79,12 @@ func (n *Server) readyReceived(rd *raft.Ready, st *raft.Status) {
 			n.watcher.situations.LogTruncated(&n.Node, e.Index)
 			n.Reported.Truncated(e.Index)
 		}
-		n.watcher.Checker.KeptBack(n.Reported.Last < e.Index && e.Index <= n.Status.LastIndex)
+		n.watcher.Checker.KeptBack(n.Reported.IsKeptBack(e.Index, n.Status.LastIndex, st.Term))
 		n.entryAppended(e)
 		n.Reported.Last = e.Index
 	}
 	n.watcher.Checker.KeptBack(false)
+	n.Reported.AppendTerm = 0
 	n.writeSubmitted(rd, st.Handed)
 	n.observeLog(st)
 	n.beliefs.ReadyReceived(rd, st)

@@ -82,7 +82,7 @@ func (n *Server) judgeTransfer() {
 	}
 	to, term, asked, target := t.to, t.term, t.asked, n.watcher.server(sim.ProcID(t.to))
 	*t = transfer{asked: sim.Never} // judged
-	if !n.Leads(term) || target == nil || n.watcher.HasBrokenClocks || n.watcher.Config.Costs {
+	if !n.Leads(term) || target == nil || n.watcher.HasBrokenClocks || n.watcher.Config.Costs || n.mayRefuseElection(target, asked) {
 		return
 	}
 	if since := max(n.ReachesSince(&n.Node), n.ReachesSince(&target.Node)); asked > since.Add(n.Timeouts(transferTimeouts)) {
@@ -90,4 +90,11 @@ func (n *Server) judgeTransfer() {
 			"n%d asked n%d at %v to stand for election, and still leads term %d. Both have worked and reached each other since %v",
 			n.ID, to, asked, term, since))
 	}
+}
+
+// mayRefuseElection reports whether the target of a transfer may have had a change of the membership to apply when the leader
+// asked it. If configurations take effect only then, it must not stand for election: it does not know the voters yet.
+func (n *Server) mayRefuseElection(target *Server, asked sim.Time) bool {
+	lackedChange := target.ConfiguredAt >= asked || target.Status.ConfIndex < n.Status.ConfIndex
+	return n.watcher.Config.Abilities.AppliedConfigurations && lackedChange
 }

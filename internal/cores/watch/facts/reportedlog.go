@@ -8,6 +8,15 @@ type ReportedLog struct {
 	// written. unwrittenTerms holds their terms in order.
 	Unwritten      uint64
 	UnwrittenTerms []termRange
+	// AppendTerm is the term of the first append that the server may have accepted since its last Ready, or 0.
+	AppendTerm uint64
+}
+
+// IsKeptBack reports whether the server may have had an entry before the term of the Ready that hands it out. held is the end
+// of its log in the last status. That status may lack entries that the core keeps for a later Ready, but their append has arrived.
+func (t *ReportedLog) IsKeptBack(index, held, term uint64) bool {
+	wasShown := t.Last < index && index <= held
+	return wasShown || t.AppendTerm != 0 && t.AppendTerm < term
 }
 
 // termRange stands for entries of one term, from first up to the next range.
