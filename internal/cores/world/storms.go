@@ -98,7 +98,9 @@ func (n *node) checkEcho(m *raft.Message) (depth uint8) {
 
 // isIdle reports whether a leader answers a follower that has refused nothing with a message that brings it no entry.
 func isIdle(m, answered *raft.Message) bool {
-	return (m.Type == raft.MsgApp || m.Type == raft.MsgHeartbeat) && len(m.Entries) == 0 && !answered.Reject
+	isOfLeader := m.Type == raft.MsgApp || m.Type == raft.MsgHeartbeat
+	bringsNothing := isOfLeader && len(m.Entries) == 0
+	return bringsNothing && !answered.Reject
 }
 
 // isNew remembers a response, and reports whether it differs from the last ones.
