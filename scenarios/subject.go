@@ -58,7 +58,7 @@ func (s *Scenario) Tested(identity string) *evidence.Tested {
 	if system, ok := s.Protocol.(evidence.System); ok {
 		return system.Tested(identity)
 	}
-	t := demandsOf(s.declaration())
+	t := evidence.OfAbilities(s.declaration())
 	for _, name := range namesOf(s.core()) {
 		t.AddSubject(name)
 	}

@@ -97,8 +97,5 @@ func AllAbilities() Abilities {
 	}
 }
 
-// ReadsOnLeader reports whether a leader answers reads that bypass the log.
-func (a Abilities) ReadsOnLeader() bool { return a.ReadIndex || a.LeaderReads }
-
 // ChangesMembers reports whether the core can change the membership at all.
 func (a Abilities) ChangesMembers() bool { return a.SingleChanges || a.JointChanges }

@@ -102,7 +102,7 @@ func (d *Driver) checkAbilities() error {
 		return Error("Abilities.Snapshots needs the adapter's method Compact(raft.SnapshotMeta)")
 	case can.Transfer && !transfers:
 		return Error("Abilities.Transfer needs the adapter's method Transfer(uint64)")
-	case can.ReadsOnLeader() && !reads:
+	case (can.ReadIndex || can.LeaderReads) && !reads:
 		return Error("Abilities.ReadIndex and LeaderReads need the adapter's method ReadIndex(uint64, bool)")
 	case can.ReusedIDs || can.LostEntries:
 		return Error("server.Drive does not support Abilities.ReusedIDs and LostEntries: leave them out")

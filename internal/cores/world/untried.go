@@ -20,7 +20,8 @@ func (w *World) adapt(c *Config) {
 	}
 	w.abilities = *c.Abilities
 	can, reads := &w.abilities, &c.Plan.Reads
-	if asked := reads.Leader + reads.Lease + reads.Follower; !can.ReadsOnLeader() {
+	leaderReads := can.ReadIndex || can.LeaderReads
+	if asked := reads.Leader + reads.Lease + reads.Follower; !leaderReads {
 		if asked > 0 || c.Plan.FinalReads {
 			w.untried |= contract.UntriedReadIndex
 		}
@@ -35,7 +36,7 @@ func (w *World) adapt(c *Config) {
 	}
 	if c.Raft.LeaseReads && !can.LeaseReads {
 		c.Raft.LeaseReads = false
-		if can.ReadsOnLeader() {
+		if leaderReads {
 			w.untried |= contract.UntriedLeases
 		}
 	}

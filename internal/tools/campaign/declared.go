@@ -24,7 +24,8 @@ func declaresLess(cat *scenarios.Catalogue, f *scenarios.SeedFile, stop sim.Stop
 	}
 	signature := checker.CurrentSignature(f.Expect.Signature)
 	var promises, abilities []string
-	for _, demand := range s.Tested("").PromisesOf(signature).WeakerThan(f.Tested().PromisesOf(signature)) {
+	recorded := evidence.OfAbilities(f.Abilities, f.Undeclared)
+	for _, demand := range s.Tested("").PromisesOf(signature).WeakerThan(recorded.PromisesOf(signature)) {
 		if name := strings.TrimPrefix(demand, evidence.OfCore); slices.Contains(server.Abilities{}.Undeclared(), name) {
 			promises = append(promises, name)
 		} else {

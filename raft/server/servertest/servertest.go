@@ -67,11 +67,12 @@ func (c *cluster) try(check func(*cluster) bool) {
 }
 
 func (c *cluster) checkBasics() bool {
-	if c.can.ReadsOnLeader() {
+	leaderReads := c.can.ReadIndex || c.can.LeaderReads
+	if leaderReads {
 		c.elected = (*member).askEarly
 	}
 	return c.start(1, 2, 3) && c.elect() && c.answeredEarly() && c.write(20) &&
-		(!c.can.ReadsOnLeader() || c.read()) && (!c.can.Transfer || c.transfer()) && c.members[c.leader().id%3].restart() && c.write(5)
+		(!leaderReads || c.read()) && (!c.can.Transfer || c.transfer()) && c.members[c.leader().id%3].restart() && c.write(5)
 }
 
 func (c *cluster) checkReplacing() bool {
