@@ -59,6 +59,7 @@ type Cluster struct {
 	electionOf pairTable // (term, 0) -> position in elections of the first leader of the term
 	lastTerm   uint64    // highest term with a leader
 	votes      pairTable // (term, voter and membership) -> candidate
+	unsure     pairTable // (term, voter and candidate); see MayHaveVoted
 
 	configurations configurationBook
 	suspects       []suspect // changes of this step that may be too early
@@ -119,6 +120,7 @@ type nodePicture struct {
 	confEntry    uint32 // the entry that made this configuration
 	configured   bool   // its configuration was reported
 	outsider     bool   // it is not a voter of it
+	former       uint32 // 1 + the configuration before the last call of Uses, or 0
 	outsiderTold uint64 // term in which it was already reported to lead although it is not a voter
 }
 
@@ -129,6 +131,7 @@ func (c *Cluster) Reset(nodes int) {
 	c.keptBack = false
 	c.step, c.at, c.servers = 0, 0, nodes
 	c.votes.reset()
+	c.unsure.reset()
 	for i := range c.nodes {
 		n := &c.nodes[i]
 		*n = nodePicture{log: logView{ids: n.log.ids[:0]}, disk: diskPicture{log: logView{ids: n.disk.log.ids[:0]}}}

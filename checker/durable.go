@@ -87,7 +87,7 @@ func (c *Cluster) judgeVotes(n *nodePicture, node, term uint64) {
 		return
 	}
 	voted := func(voter uint64) bool { return c.votedFor(voter, term, node) }
-	if all, without, lacks := c.lacksQuorum(n.conf, voted); lacks {
+	if all, without, lacks := c.lacksQuorum(n.conf, voted); lacks && !c.hadQuorum(n, voted) {
 		c.reportAgainst(voteOf(node, term, node),
 			ElectionSafety, "elected-without-quorum", node, "term %d: elected with the votes of %d of %d voters of %s, without those of %s",
 			term, all-len(without), all, c.configurations.text(n.conf), strings.Join(without, ", "))
@@ -106,7 +106,8 @@ func (c *Cluster) votedFor(voter, term, candidate uint64) bool {
 			return true
 		}
 		if member == 0 {
-			return false
+			_, mayHave := c.unsure.find(term, voter|candidate<<32)
+			return mayHave
 		}
 		member--
 	}
@@ -125,7 +126,7 @@ func (c *Cluster) judgeQuorum(n *nodePicture, node, index uint64) {
 	holds := func(voter uint64) bool {
 		return voter < uint64(len(c.nodes)) && c.nodes[voter].known && c.stored(&c.nodes[voter], index, id)
 	}
-	if all, without, lacks := c.lacksQuorum(n.conf, holds); lacks && !c.wasDecidedEarlier(n, node, index, holds) {
+	if all, without, lacks := c.lacksQuorum(n.conf, holds); lacks && !c.hadQuorum(n, holds) && !c.wasDecidedEarlier(n, node, index, holds) {
 		c.reportAgainst(entryOf(index, c.entries.nodes[id].term),
 			LeaderCompleteness, "commit-without-quorum", node, "index %d is committed; it is on the disks of %d of %d voters of %s, not on those of %s",
 			index, all-len(without), all, c.configurations.text(n.conf), strings.Join(without, ", "))

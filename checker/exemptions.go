@@ -56,6 +56,9 @@ const (
 	ExemptUnusedSnapshots
 	ExemptLongRecovery
 	ExemptExitAfterChild
+	ExemptForgottenState
+	ExemptUnseenServers
+	ExemptUnseenEntries
 	exemptionEnd
 )
 
@@ -104,6 +107,9 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptUnusedSnapshots:  {"unused-snapshots", "some snapshot code", "cluster.toml has it in unused under [snapshots]"},
 	ExemptLongRecovery:     {"long-recovery", "the deadline of the key recovery", "after bulk writes, the run waited longer for their reads, or for a server with a busy disk"},
 	ExemptExitAfterChild:   {"exit-after-child", "an exit without a panic", "a fault had just ended a child process of the server"},
+	ExemptForgottenState:   {"forgotten-state", "the rules that compare reported states, for the rest of the run", "a server started without a vote or entries, after its disk was wiped or corrupted"},
+	ExemptUnseenServers:    {"unseen-servers", "the quorums of some reported leaders", "a server had not reported its state, or the members changed without State.Voters"},
+	ExemptUnseenEntries:    {"unseen-entries", "the rules that compare reported states, for the rest of the run", "a snapshot had entries that no server had reported"},
 }
 
 // String returns the name of the exemption, which does not change: "no-pre-vote".

@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/reported"
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/report/status"
@@ -137,6 +138,7 @@ func (s *System) ImportPath() string { return s.Package.Name }
 
 // Take implements scenarios.Protocol.
 func (*System) Take(o *scenarios.Options) {
+	o.Run.EarlyEnd = false
 	o.Workload.Application, o.Run.MaxSteps, o.Run.Runtime, o.Run.Revision, o.Run.Behaviour = "", 0, 0, 0, 0
 }
 
@@ -146,7 +148,7 @@ func (*System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
 	for i := range machine { // they never strike, so reports shall not miss them among the faults
 		machine[i].Fault, machine[i].Class = false, sim.ClassTiming
 	}
-	return sim.NewVocabulary(stage.ProcNames(), slices.Concat(machine, specs(), extra)...)
+	return sim.NewVocabulary(append(stage.ProcNames(), reported.ProcName()), slices.Concat(machine, specs(), extra)...)
 }
 
 // CheckDisturbance implements scenarios.Protocol.
@@ -182,6 +184,9 @@ func (s *System) Describe() scenarios.Description {
 		{Property: checker.Test, Name: ruleLeak, Doc: "With --leaks, each goroutine that the tests leave can go on; one cannot."},
 		{Property: checker.Test, Name: ruleRace, Doc: "With -race, no two goroutines use a variable without an order, unless both only read; two did."},
 	}}
+	if s.ReportsStates() {
+		d.Rules, d.EndsEarly = reported.WithRules(d.Rules), true
+	}
 	d.Build, d.Lacks = s.build(), s.lacks
 	d.Traits = scenarios.Traits{RunsTests: true, ExplainsHangs: true}
 	d.Traits.ReadsEnvironment = len(s.Flags.Variables()) > 0

@@ -12,6 +12,8 @@ type Counts struct {
 	WithC      uint64 `json:"runs_with_c,omitempty"`
 	WithBinary uint64 `json:"runs_with_binary,omitempty"`
 
+	States States `json:"reported_states,omitzero"`
+
 	// Outage is the longest one. Runs of Raft cores have it too.
 	Outage Outage `json:"longest_outage,omitzero"`
 
@@ -188,6 +190,7 @@ func (c *Counts) HadFaults() bool { return c.Struck+c.Disturbed > 0 }
 func (c *Counts) Add(other *Counts) {
 	c.addUnreached(other)
 	c.Snapshots.add(&other.Snapshots)
+	c.States.add(other.States)
 	c.Outage.Keep(other.Outage)
 	c.WithRace += other.WithRace
 	c.WithC += other.WithC

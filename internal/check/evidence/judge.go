@@ -55,6 +55,7 @@ func Judge(c *Counts) *Verdict {
 	switch {
 	case len(c.Tests) > 0:
 		v.judgeTests(c)
+		v.judgeStates(c)
 	case c.Runs > 0:
 		v.Sentence = sentenceOfServers(c)
 		v.judgeSnapshots(c)
@@ -62,6 +63,7 @@ func Judge(c *Counts) *Verdict {
 		v.judgeAnswers(c)
 		v.judgeLeaders(c)
 		v.judgeTerms(c)
+		v.judgeStates(c)
 		v.judgeSetups(c)
 		v.judgeMembers(c)
 		v.judgeReplicas(c)
@@ -209,6 +211,7 @@ func checksThatAreOff(c *Counts) (off []Gap) {
 	switch {
 	case c.Leaderless > 0:
 		off = append(off, Gap{Name: "leads", Text: "faults at a leader", Help: "leads = false turns them off"})
+	case c.WithoutLeads > 0 && c.States.Elections > 0: // the reports have the terms
 	case c.WithoutLeads > 0:
 		off = append(off, Gap{
 			Name: "term", Text: "one leader in each term", Help: "add the key leads with ${term} to [[server]]",
@@ -221,7 +224,7 @@ func checksThatAreOff(c *Counts) (off []Gap) {
 		})
 	case c.LoneTerms > 0:
 		off = append(off, Gap{Name: "with", Text: "the terms of a kind with one server", Help: "add the key leads.with"})
-	case len(c.LoggedTerms) == 0:
+	case len(c.LoggedTerms) == 0 && c.States.Elections == 0:
 		off = append(off, Gap{
 			Name: "term", Text: "one leader in each term", Help: "add ${term} to the key leads",
 			Short: "one leader in each term (add ${term} to leads)",
@@ -316,7 +319,7 @@ func sentenceOfServers(c *Counts) string {
 	if len(c.Compared) > 0 {
 		parts = append(parts, Counted(c.Compared.Sum(), "state")+" of replicas compared")
 	}
-	return strings.Join(slices.Concat(parts, c.SetupItems(), c.Snapshots.Items(), c.CheckedItems()), "; ")
+	return strings.Join(slices.Concat(parts, c.States.Items(), c.SetupItems(), c.Snapshots.Items(), c.CheckedItems()), "; ")
 }
 
 func list(names []string) string { return strings.Join(names, ", ") }

@@ -21,6 +21,7 @@ func (v *Verdict) judgeTests(c *Counts) {
 	if len(idle) > 0 && len(tested) > 0 {
 		v.Sentence += "; no test ran in " + list(idle)
 	}
+	v.Sentence = strings.Join(append([]string{v.Sentence}, c.States.Items()...), "; ")
 	if len(c.NotBegun) > 0 {
 		v.missing(Gap{Name: "not-begun", Text: c.NotBegun[0].Name})
 	}

@@ -148,6 +148,7 @@ var table = []room{
 
 	// This judge reads the bytes on disks, and must not use the package that wrote them.
 	{name: "internal/cores/ledger", floor: 4, deterministic: true, imports: []string{"raft", "checker"}},
+	{name: "internal/check/reported", floor: 4, below: 4},
 	{name: "internal/report/sentences", floor: 4, deterministic: true, below: 4},
 	// Clients do not depend on the world, which hosts them.
 	{name: "scenarios/workload", floor: 4, deterministic: true, below: 4},

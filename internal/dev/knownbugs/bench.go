@@ -23,7 +23,7 @@ import (
 type benchOptions struct {
 	seeds, profile       string
 	inspect, first, save bool
-	withoutLeads         bool
+	withoutLeads, states bool
 	counts               string
 	rewrite              bool
 }
@@ -33,6 +33,7 @@ func (b *benchOptions) register(flags *flag.FlagSet) {
 	flags.StringVar(&b.profile, "profile", "", "bench runs only the seeds of the range that have the profile with this `name`")
 	flags.BoolVar(&b.inspect, "inspect", false, "bench also compares the states of the servers")
 	flags.BoolVar(&b.withoutLeads, "without-leads", false, "bench ignores the key leads, so raftsim must find the leader itself")
+	flags.BoolVar(&b.states, "states", false, "bench builds the classic server so that it reports its state")
 	flags.BoolVar(&b.first, "first", false, "bench stops at the first hit of each bug")
 	flags.BoolVar(&b.save, "save", false, "bench saves the first hit of each bug in the store, as SUITE-BUG/first.seed")
 	flags.StringVar(&b.counts, "counts", "", "bench fails unless its counts are those of this `file`")
@@ -46,7 +47,10 @@ func (o *options) benchmark(ctx context.Context, out io.Writer) (bool, error) {
 		return false, err
 	}
 	for i := range suites {
-		suites[i].withoutLeads = o.bench.withoutLeads
+		suites[i].withoutLeads, suites[i].states = o.bench.withoutLeads, o.bench.states
+		if s := suites[i]; s.states && filepath.Dir(s.file) != "classic" {
+			return false, fmt.Errorf("--states needs suites of the classic server, and %s has another one", s.name)
+		}
 	}
 	seeds, err := campaign.ParseRange(o.bench.seeds)
 	switch {

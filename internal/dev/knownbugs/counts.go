@@ -21,6 +21,9 @@ func (b *benchOptions) countLine(h *hunt) string {
 	if b.withoutLeads {
 		line += " --without-leads"
 	}
+	if b.states {
+		line += " --states"
+	}
 	if b.profile != "" {
 		line += " --profile " + b.profile
 	}

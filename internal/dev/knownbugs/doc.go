@@ -43,6 +43,7 @@
 //	knownbugs bench classic --seeds 1-100 --store new
 //	knownbugs bench merge overcommit --inspect --profile leader    # only the seeds of one profile
 //	knownbugs bench classic --first --without-leads                # raftsim must find the leader itself
+//	knownbugs bench classic members leases --states                # the classic server reports its state
 //	knownbugs bench index --seeds 1-1000 --first --store hits --save
 //	knownbugs compare --store old --with new classic
 //

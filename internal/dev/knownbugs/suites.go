@@ -30,6 +30,7 @@ type suite struct {
 	hasDefects   bool // it uses hashicorp/raft, so a seed can fail without a planted bug; library.go fixes one defect
 	inspects     bool // also without --inspect
 	withoutLeads bool
+	states       bool // the classic server reports its state
 }
 
 func allSuites() []suite { return slices.Concat(raftSuites(), applicationSuites()) }
@@ -105,6 +106,11 @@ func (s suite) open(ctx context.Context, bug string) (*subject, error) {
 	if s.withoutLeads {
 		for _, r := range file.Servers {
 			r.LeadsLog, r.LeadsTerm, r.LeadsUntil = "", "", ""
+		}
+	}
+	if s.states {
+		for _, r := range file.Servers {
+			r.Builds[0].Tags = []string{"states"}
 		}
 	}
 	return buildSubject(ctx, file, "-bug="+bug)

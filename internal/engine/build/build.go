@@ -248,7 +248,7 @@ func (b *builder) selectTools() error {
 func (b *builder) overlay(files map[string]string) (string, error) {
 	options := overlay.Options{Test: b.source.Test || b.source.Child, Race: b.source.Race, Cgo: b.source.Cgo, ClockTakesTime: b.source.ClockTakesTime}
 	options.Unoptimized = b.packages.unoptimized
-	options.Lookalikes = b.packages.lookalikes
+	options.Lookalikes, options.States = b.packages.lookalikes, b.packages.reportsStates
 	b.flags = append(b.flags, b.compilerFlags(options)...)
 	changed, err := shared(b, options, func() (map[string]string, error) { return overlay.Files(b.root, options) })
 	if err != nil {
@@ -363,8 +363,8 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	cache.Hold(kept)
 	binary := &program.Executable{
 		Path: filepath.Join(kept, "guest"), Hash: hash, TwoGodebugs: twoGodebugs, C: tools,
-		Packages: b.packages.isLocal,
-		Zones:    filepath.Join(b.root, "lib", "time", "zoneinfo.zip"),
+		Packages: b.packages.isLocal, ReportsStates: b.packages.reportsStates,
+		Zones: filepath.Join(b.root, "lib", "time", "zoneinfo.zip"),
 	}
 	if err := os.Link(output, binary.Path); err != nil && !errors.Is(err, os.ErrExist) {
 		return nil, err

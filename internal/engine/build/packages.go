@@ -12,6 +12,7 @@ import (
 type packageList struct {
 	isLocal                 map[string]bool
 	lookalikes, unoptimized []string // see overlay.Options
+	reportsStates           bool
 }
 
 // classifyPackages sets builder.packages.
@@ -19,6 +20,7 @@ func (b *builder) classifyPackages() {
 	s, l := b.source, packageList{isLocal: map[string]bool{}}
 	for _, d := range b.listed.dependencies() {
 		l.isLocal[d.ImportPath] = d.Module.Path != "" && d.Module.release() == ""
+		l.reportsStates = l.reportsStates || overlay.IsRaftState(d.ImportPath, d.GoFiles)
 		isUnderTest := d.Module.Path != "" && (d.Module.Path == s.Module || strings.HasPrefix(s.Package+"/", d.Module.Path+"/"))
 		if s.Unoptimized && (isUnderTest || l.isLocal[d.ImportPath]) {
 			l.unoptimized = append(l.unoptimized, d.ImportPath)

@@ -51,6 +51,7 @@ type Alone struct {
 	Worker      *Worker             // nil for a new one
 	Watcher     Watcher             // may be nil
 	Race        func(report string) // see Config
+	States      func(StateReport)   // see Config
 	Debug       func(pid int) bool  // see Config
 	Stop        func() bool         // see Config; it is also asked after each turn
 	// Again is called after each end of the program. If it returns arguments, the program starts again with these, on a
@@ -253,9 +254,9 @@ func (m *loneMachine) assemble(a Alone) error {
 	m.config = Config{
 		Args: append([]string{lonePath}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: cmp.Or(a.Hostname, "n1"),
 		Seed: a.Seed, Shuffle: true, Processors: a.Processors, Patience: a.Patience, Scheduler: a.Scheduler, Watcher: a.Watcher, Race: a.Race, Debug: a.Debug, Stop: a.Stop, Digest: k.Digest(),
-		Observer: a.Observer,
-		Clock:    func() (monotonic, wall int64) { return int64(k.Now()), a.date() + int64(k.Now()) },
-		Output:   func(b []byte) { m.write(a.Output, b) }, ErrorOutput: a.ErrorOutput, Limited: a.Limited, Memory: a.Memory,
+		Observer: a.Observer, States: a.States,
+		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), a.date() + int64(k.Now()) },
+		Output: func(b []byte) { m.write(a.Output, b) }, ErrorOutput: a.ErrorOutput, Limited: a.Limited, Memory: a.Memory,
 		Files: files.New(files.Config{
 			Disk: m.disk, Alias: a.Alias, User: a.User, Homes: append([]string{"/data/", "/src/"}, a.Homes...), Limited: a.Limited,
 			Now: func() int64 { return a.date() + int64(k.Now()) },

@@ -49,6 +49,8 @@ func (p *Process) report(c *call) int64 {
 		}
 	case kind >= abi.SimSnapshotBegins && kind <= abi.SimCountsVote:
 		return p.reportOfRaft(kind, string(text), uint64(c.Args[3]), uint64(c.Args[4]))
+	case kind == abi.SimStateCallers, kind == abi.SimState:
+		p.takeState(c)
 	case isAboutC(c):
 		return p.tellAboutC(c)
 	case kind == abi.SimRacePiece:

@@ -26,6 +26,8 @@ type Executable struct {
 	Raft []RaftLibrary `json:",omitempty"`
 	// Hooked says that build.Source.RaftHooks has changed the program, if only in a library that it never starts.
 	Hooked bool `json:",omitempty"`
+	// ReportsStates says that the program has package raftstate, and the runtime for it.
+	ReportsStates bool `json:",omitempty"`
 }
 
 // CTools names the versions of the C compiler and of the C library, for people.

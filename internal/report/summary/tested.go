@@ -20,6 +20,9 @@ func (s *Summary) tested() (items []string) {
 	if s.Evidence != nil && s.Evidence.Counts.WithRace > 0 {
 		items = append(items, evidence.Counted(s.Evidence.Counts.WithRace, "run")+" with the race detector")
 	}
+	if s.Evidence != nil {
+		items = append(items, s.Evidence.Counts.States.Items()...)
+	}
 	if s.SelfCheck != nil && s.SelfCheck.Result == evidence.Noticed && (s.Verbose || !s.Failed) {
 		items = append(items, "self-check passed: deliberate data loss was detected")
 	}

@@ -50,6 +50,14 @@ const (
 	EndedEarly     = "ended-early"
 )
 
+// A Raft that reports its state has the events of elections, logs and snapshots too.
+const (
+	// OfReport is a further value of these events. It is the number of their cluster in the run, from 1.
+	OfReport = "reported"
+	// Breach follows the events of a report that breaks a rule. It has no text. Values: detail (of the violation), servers (of the cluster).
+	Breach = "breach"
+)
+
 // The register writes these. Their values are key, index (the position of the key, from 1), and the
 // timestamp: term is its counter, and peer its writer.
 const (

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/reported"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/counters"
 	"raftsim/internal/run/stage"
@@ -161,6 +162,9 @@ func (s *System) Describe() scenarios.Description {
 		Build: s.Build(), Prepare: s.Prepare, Lacks: s.Lacks, Futile: s.futile, Drawn: s.drawn, Flags: s.Remembered(),
 		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(s.File), Epochs: epochs,
 		Traits: scenarios.Traits{NeedsMostFaults: true, ReadsEnvironment: len(s.Variables()) > 0},
+	}
+	if anyReportsStates(s.Set) {
+		d.Rules = reported.WithRules(d.Rules)
 	}
 	if s.DefersUpgrades() {
 		d.PrepareRun = s.PrepareRun

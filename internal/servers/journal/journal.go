@@ -45,7 +45,12 @@ func (j *Journal) Tell(who sim.ProcID, format string, args ...any) {
 	if who != 0 {
 		name = stage.NameOf(who)
 	}
-	j.narrator.Tell(fmt.Appendf(nil, "%10s  %-11s %s", storyTime(j.run.Kernel.Now()), name, fmt.Sprintf(format, args...)))
+	j.TellOf(name, fmt.Sprintf(format, args...))
+}
+
+// TellOf is Tell for a run that has a story, with the name of the process.
+func (j *Journal) TellOf(name, text string) {
+	j.narrator.Tell(fmt.Appendf(nil, "%10s  %-11s %s", storyTime(j.run.Kernel.Now()), name, text))
 }
 
 // Add adds a violation of the current step.

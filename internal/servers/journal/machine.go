@@ -3,6 +3,7 @@ package journal
 import (
 	"strings"
 
+	"raftsim/internal/check/reported"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 )
@@ -29,11 +30,15 @@ type State struct {
 }
 
 // NoteState adds a state to the record, if it has changed. role is the name of the server's table in cluster.toml.
-func (m *Machine) NoteState(s State, role string) {
+// A state that the server has reported takes the place of s.Leads. states may be nil.
+func (m *Machine) NoteState(s State, role string, states *reported.Checker) {
 	if s == m.noted {
 		return
 	}
 	m.noted = s
+	if states.Draw(m.machine.Proc, s.Status) {
+		return
+	}
 	text, values := strings.Replace(s.Status, "up", "runs", 1), []any{"status", s.Status}
 	if s.Leads {
 		text, values = text+", leads", append(values, "role", "leader")

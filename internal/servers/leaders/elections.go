@@ -114,7 +114,7 @@ func (t *Tracker) noteTerm(server sim.ProcID, e clusterfile.Election, changesRol
 	}
 	t.elections.winners[term] = append(earlier, won)
 	t.noteWinner(won, e)
-	voters := t.raftCluster(server)
+	voters := t.RaftCluster(server)
 	mayVoteTwice := func(other sim.ProcID) bool { return voters.Has(other) && t.cluster.MayHaveLostVotes(other) }
 	switch {
 	case !t.comparesTerms(server), t.config.IsSelfCheck:
@@ -154,7 +154,7 @@ func termWords(e clusterfile.Election) string {
 }
 
 func (t *Tracker) comparesTerms(server sim.ProcID) bool {
-	return t.roleOf(server).LogsTerm() && t.raftCluster(server).Len() > 1
+	return t.roleOf(server).LogsTerm() && t.RaftCluster(server).Len() > 1
 }
 
 // CheckedTerms returns the number of terms that could have shown two leaders so far.
@@ -170,7 +170,7 @@ func (t *Tracker) concludeElections(c *evidence.Counts) {
 		if t.roleOf(server).LogsTerm() && !t.comparesTerms(server) {
 			c.LoneTerms = c.ManyServers
 		}
-		if !t.comparesTerms(server) || t.raftCluster(server).First() != server {
+		if !t.comparesTerms(server) || t.RaftCluster(server).First() != server {
 			continue
 		}
 		name := t.roleOf(server).RaftCluster()

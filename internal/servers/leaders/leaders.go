@@ -111,8 +111,8 @@ func (t *Tracker) roleOf(server sim.ProcID) *clusterfile.Role { return t.roles[s
 
 func (t *Tracker) isServer(id sim.ProcID) bool { return id > 0 && int(id) <= len(t.roles) }
 
-// raftCluster returns the servers that share their terms with a server, and itself.
-func (t *Tracker) raftCluster(server sim.ProcID) (side faults.Side) {
+// RaftCluster returns the servers that share their terms with a server, and itself.
+func (t *Tracker) RaftCluster(server sim.ProcID) (side faults.Side) {
 	for _, other := range t.config.Run.Servers {
 		if t.roleOf(other).RaftCluster() == t.roleOf(server).RaftCluster() {
 			side |= faults.SideOf(other)
@@ -127,12 +127,12 @@ func (t *Tracker) VotersWith(server sim.ProcID) faults.Side {
 		return 0
 	}
 	members, _ := t.cluster.Members()
-	return t.raftCluster(server) & members
+	return t.RaftCluster(server) & members
 }
 
 // HasSpare reports whether the Raft cluster of a server has a majority without it.
 func (t *Tracker) HasSpare(server sim.ProcID) bool {
-	return t.raftCluster(server).Len() >= clusterfile.FewestWithSpare
+	return t.RaftCluster(server).Len() >= clusterfile.FewestWithSpare
 }
 
 // Sent takes a write of one machine to another.
@@ -229,7 +229,7 @@ func (t *Tracker) Changes() uint64 { return t.changes }
 // Conclude adds the evidence about leaders and terms.
 func (t *Tracker) Conclude(c *evidence.Counts) {
 	logsLeader := t.config.File.LogsLeader()
-	hasPeers := func(server sim.ProcID) bool { return !t.roleOf(server).NoLeader && t.raftCluster(server).Len() > 1 }
+	hasPeers := func(server sim.ProcID) bool { return !t.roleOf(server).NoLeader && t.RaftCluster(server).Len() > 1 }
 	// A campaign of such runs has tested too little if it finds no leader.
 	needsLeader := logsLeader || t.findsLeaderItself() && slices.ContainsFunc(t.config.Run.Servers, hasPeers)
 	c.WatchedLeader, c.WithoutLeads = evidence.One(needsLeader), evidence.One(needsLeader && !logsLeader)

@@ -10,6 +10,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
+	"raftsim/internal/run/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
@@ -75,6 +76,7 @@ type Explanation struct {
 	real       bool // the servers are those of a cluster.toml
 	odd        odd
 	tenures    []tenure
+	reports    *reports // nil unless a reported state breaks the rule
 	wholeNeeds []string // Needs of a Go test for TextOptions.All
 	channels   []string // of a Go test
 }
@@ -191,6 +193,7 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 	e.Key = append(slices.DeleteFunc(h.key(), repeatsLast), last)
 	e.tenures, e.Votes = h.tenures(last), h.votes()
 	e.addDetails(h, last)
+	e.addReports(h)
 	if e.real {
 		e.origins = h.origins(e.Operations)
 		e.Snapshots = h.snapshots(e.Operations)
@@ -207,7 +210,7 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 func (e *Explanation) addDetails(h *history, last Event) {
 	f := h.finding
 	switch {
-	case f.Property == checker.Test:
+	case h.System == seedflags.GoTest:
 		e.Needs, e.Stack, e.LastLines = h.testNeeds(false), h.testStacks(), h.testLog(e.Shrunk)
 		e.wholeNeeds = h.testNeeds(true)
 		e.channels = h.testChannels()

@@ -125,10 +125,12 @@ const maxEntries = 20
 
 // states returns a line for each server that has a state. If the states have logs, the lines are a picture
 // of those, and drawn is true.
-func (h *history) states() (lines []string, drawn bool) {
+func (h *history) states() (lines []string, drawn bool) { return h.statesOf(h.servers()) }
+
+func (h *history) statesOf(servers []string) (lines []string, drawn bool) {
 	var states []*record.Event
 	first, last, wide := int64(1<<62), int64(0), 1
-	for _, name := range h.servers() {
+	for _, name := range servers {
 		s := h.stateOf(name)
 		if s == nil || s.Str("status") == "spare" {
 			continue

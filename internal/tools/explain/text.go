@@ -133,6 +133,10 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		p.head("The record is not whole")
 		p.paragraph("  ", e.LeftOut)
 	}
+	if e.reports != nil {
+		e.writeReports(p)
+		return
+	}
 	if e.Violation.Property == checker.Test {
 		e.writeTests(p)
 		e.writeFollowed(p)
@@ -317,7 +321,7 @@ func (e *Explanation) writeServers(p *page) {
 	if slices.ContainsFunc(e.Events, func(e Event) bool { return e.tie }) {
 		head = "The servers when the last of these responses arrived"
 	}
-	if e.Violation.Property == checker.Liveness || e.Violation.Property == checker.Bound {
+	if e.Violation.Property == checker.Liveness || e.Violation.Property == checker.Bound || e.reports != nil {
 		head = "The servers when the violation showed"
 	}
 	if e.real && (e.Violation.Rule == "quorum-without-answer" || e.Violation.Rule == "no-failover") {

@@ -24,13 +24,27 @@ func (h *history) votes() (texts []string) {
 			continue
 		}
 		text := fmt.Sprintf("%s won term %d at %s.", won.Proc, won.Int("term"), seconds(won.At))
-		if h.System == realServers {
+		if reported := h.reportedVotes(i); reported != "" {
+			texts = append(texts, text+" These servers had reported a vote for it:"+reported)
+		} else if h.System == realServers {
 			texts = append(texts, text+h.votesOfServer(i))
 		} else if won.Value("votes") != nil { // older records lack them
 			texts = append(texts, text+h.votesOfCore(i))
 		}
 	}
 	return texts
+}
+
+// reportedVotes returns a line for each vote that a server has reported for a winner.
+func (h *history) reportedVotes(at int) (text string) {
+	won := &h.before[at]
+	for _, e := range h.before[:at] {
+		isOfCluster := e.Int(kind.OfReport) > 0 && (e.Int(kind.OfReport) == won.Int(kind.OfReport) || won.Value(kind.OfReport) == nil)
+		if e.Kind == kind.Voted && isOfCluster && e.Int("term") == won.Int("term") && e.Str("peer") == won.Proc {
+			text += fmt.Sprintf("\nat %s, %s", seconds(e.At), e.Proc)
+		}
+	}
+	return text
 }
 
 // votesOfCore names the votes that have arrived. The core does not say which of them it has counted.

@@ -48,6 +48,7 @@ func (s *server) store(r record) {
 		return
 	}
 	must(err)
+	reportStored()
 }
 
 // storeInBackground returns before the sync, so the leader and its followers sync at the same time (10.2.1 of Ongaro's thesis).
@@ -55,10 +56,12 @@ func (s *server) storeInBackground(r record) {
 	file := s.file.File
 	_, err := file.Write(s.encode(r))
 	must(err)
+	write := reportStoring()
 	go func() {
 		if err := file.Sync(); !errors.Is(err, os.ErrClosed) { // rewrite closes the file after it has stored all entries
 			must(err)
 		}
+		write.end()
 	}()
 }
 
@@ -90,6 +93,7 @@ func (s *server) rewrite() {
 	must(err)
 	must(folder.Sync())
 	folder.Close()
+	reportStored()
 }
 
 // load reads the file and writes it anew, because a part of it may be torn, or only in the page cache.

@@ -34,6 +34,7 @@ func main() {
 	log.Println("opening the log")
 	s := &server{config: c, data: map[string]string{}, writes: map[int]write{}}
 	s.load()
+	s.watch()
 	log.Println("loaded the snapshot at", s.snapshot.Index)
 	log.Println("recovered entries up to", s.lastIndex())
 	log.Println("following in term", s.term)

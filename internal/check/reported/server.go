@@ -1,0 +1,333 @@
+package reported
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/sim"
+)
+
+// server is a member of a group, over all of its restarts.
+type server struct {
+	group    *group
+	id       string
+	node     uint64     // its number in checker.Cluster
+	proc     sim.ProcID // in the record; 0 before its first start
+	instance *instance  // the newest one; nil before its first start
+	losses   uint64     // of its machine, at that start
+	isWiped  bool
+
+	memory
+	told told
+}
+
+// memory is what a server has and has promised. A wipe ends it.
+type memory struct {
+	ballot    ballot
+	log       raftLog
+	leads     uint64 // a term, or 0
+	stoodIn   uint64
+	hasVoters bool
+	checked   uint64   // checker.Cluster has its log up to here
+	staleEnd  position // see takeLog
+
+	storedBallot ballot
+	stored       uint64 // the disk has its log up to here
+	unstored     string // the rule that its last unlock has broken by that, or ""
+
+	// Others may rely on these.
+	bound    ballot
+	boundEnd position
+}
+
+// instance is a life of a server.
+type instance struct {
+	server      *server
+	process     *Process
+	storesLater bool
+	isCrashed   bool
+	isIgnored   bool
+	writes      map[int]*write // that are under way
+	newestWrite int            // of those that have stored the ballot
+}
+
+// write is a copy of the state on its way to the disk.
+type write struct {
+	parts  int
+	ballot ballot
+	last   uint64 // it has the current log up to here
+}
+
+func (in *instance) cutWrites(kept uint64) {
+	for w := range maps.Values(in.writes) { // in any order
+		w.last = min(w.last, kept)
+	}
+}
+
+// take checks a message with a state, or the end of a write.
+func (in *instance) take(r *Report, m *message) (err error) {
+	s, g := in.server, in.server.group
+	if m.kind != isStart && s.instance != in || in.isIgnored || g.isOver {
+		return nil
+	}
+	g.found, g.isStart = nil, m.kind == isStart
+	g.cluster.Findings.Reset()
+	g.cluster.Now(g.owner.config.Run.Kernel.Steps(), int64(g.owner.config.Run.Kernel.Now()))
+	moment := "at a write"
+	switch {
+	case m.kind == isStored:
+		s.endWrite(m.write)
+	case m.kind == isStart:
+		moment, err = "at the start", s.start(in, &m.state)
+	case in.isCrashed && s.dropsLog(&m.state):
+		in.isIgnored = true
+	case m.kind == isStoring:
+		err = s.beginWrite(m)
+	case in.isCrashed:
+		_, err = s.glimpse(&m.state)
+	default:
+		moment, err = "at the unlock", s.step(&m.state)
+	}
+	if len(g.servers) >= checker.MaxNodes/2 {
+		return fmt.Errorf("the reports of one cluster have named %d IDs: they must name fewer", len(g.servers))
+	}
+	if err != nil || in.isCrashed {
+		return err
+	}
+	g.owner.counts.Reports++
+	if m.kind != isStoring || g.found != nil {
+		s.tell(r, m.kind == isStart)
+	}
+	g.publish(s, r, moment)
+	return nil
+}
+
+func (s *server) violate(p checker.Property, rule string, against checker.Evidence, format string, values ...any) {
+	s.group.note(checker.Violation{Property: p, Rule: rule, Detail: fmt.Sprintf(format, values...), Against: against})
+}
+
+func (s *server) crash() {
+	s.instance.isCrashed, s.leads = true, 0
+	s.group.cluster.Crashed(s.node)
+}
+
+// dropsLog reports whether a state has lost the end of the log, as that of a stopped instance may.
+func (s *server) dropsLog(st *state) bool {
+	return st.term < s.ballot.term || st.last < s.log.last && len(st.changed) == 0
+}
+
+// start checks that a server has recovered what it had promised. A wiped or corrupted disk excuses it.
+func (s *server) start(in *instance, st *state) error {
+	g, machine := s.group, in.process.machine
+	hasExcuse := s.isWiped
+	if !in.process.runsTests() {
+		hasExcuse = hasExcuse || machine.Proc != s.proc || machine.Losses() != s.losses
+		s.losses = machine.Losses()
+	}
+	hasExcuse = hasExcuse && s.instance != nil
+	s.instance, s.isWiped = in, false
+	s.takeProc()
+	if uint64(len(st.changed)) != st.last-st.base.index {
+		return errFormat
+	}
+	if err := s.recover(st); err != nil || g.found == nil || !hasExcuse {
+		return err
+	}
+	g.excuse(checker.ExemptForgottenState)
+	g.cluster.Wiped(s.node)
+	s.memory = memory{}
+	err := s.recover(st)
+	g.found = nil
+	return err
+}
+
+func (s *server) recover(st *state) error {
+	g, c := s.group, &s.group.cluster
+	field, err := s.voteIn(st)
+	if err != nil {
+		return err
+	}
+	if _, err := s.takeLog(st); err != nil {
+		return err
+	}
+	s.commitSnapshot(st.base)
+	c.RestartedAfter(s.node, st.base.index, st.base.term)
+	s.checked = 0
+	s.checkEntries(st)
+	termBefore := s.ballot.term
+	s.ballot = s.ballotAtStart(st, field)
+	c.HardState(s.node, st.term, s.ballot.granted)
+	if !s.log.holds(s.boundEnd) || s.boundEnd.index > s.checked {
+		if g.mayBeReplaced(s.boundEnd, termBefore, st.term) {
+			g.ignored = ruleEntryLost
+		}
+		s.boundEnd = position{}
+	}
+	c.Recovered(s.node)
+	g.ignored = ""
+	// It may have read what only the page cache has, so it is bound to that only after a further step.
+	s.storedBallot, s.stored, s.unstored = s.ballot, st.last, ""
+	s.noteVote(s.ballot)
+	return nil
+}
+
+func (s *server) noteVote(b ballot) {
+	if b.field != 0 {
+		s.group.cluster.MayHaveVoted(s.node, b.term, b.field)
+	}
+}
+
+// glimpse takes the term and the log of a state that may be in the middle of a step. It returns the field for the vote.
+func (s *server) glimpse(st *state) (field uint64, err error) {
+	c := &s.group.cluster
+	if field, err = s.voteIn(st); err != nil {
+		return 0, err
+	}
+	if s.leads != 0 && (!st.isLeader || st.term != s.leads) {
+		c.SteppedDown(s.node, s.leads)
+		s.leads = 0
+	}
+	if field == 0 {
+		s.ballot = s.nextBallot(s.ballot, st, 0)
+	}
+	c.HardState(s.node, st.term, 0)
+	isInstalled, err := s.takeLog(st)
+	if err != nil {
+		return 0, err
+	}
+	if isInstalled {
+		s.commitSnapshot(st.base)
+		c.Installed(s.node, st.base.index, st.base.term)
+	}
+	s.checkEntries(st)
+	s.noteCandidacy(st.term, field)
+	if !s.instance.storesLater {
+		s.noteVote(ballot{term: st.term, field: field})
+	}
+	return field, nil
+}
+
+// step checks the state at an unlock.
+func (s *server) step(st *state) error {
+	g, c := s.group, &s.group.cluster
+	field, err := s.glimpse(st)
+	if err != nil {
+		return err
+	}
+	s.takeBallot(st, field)
+	if !s.log.holds(s.boundEnd) {
+		if s.boundEnd.term == st.term {
+			s.violate(checker.Durability, ruleEntryRemoved, copyOf(s.node, s.boundEnd.index),
+				"term %d: has removed the stored entry %s; its log now ends at %s", st.term, s.boundEnd, s.log.end())
+		}
+		s.boundEnd = position{}
+	}
+	if !s.instance.storesLater {
+		s.checkStored()
+		s.bind()
+	}
+	conf, isSeen := g.votersOf(st)
+	c.Uses(s.node, conf)
+	s.hasVoters = st.hasVoters
+	if st.isLeader && s.leads == 0 {
+		c.WatchDisks = isSeen
+		c.Elected(s.node, st.term)
+		s.leads, s.ballot.granted = st.term, s.node
+		g.hasLedUnseen = g.hasLedUnseen || !isSeen
+		g.owner.counts.Elections++
+	}
+	// A commit index that falls, or that is beyond the log, commits no entry.
+	if before := c.LedgerEnd(); st.commit > c.CommitIndex(s.node) && st.commit <= st.last {
+		c.WatchDisks = isSeen && (st.isLeader || !st.hasVoters) // a follower may lack the newest configuration
+		c.OldTermCommits = st.commit > before && g.allHold(conf, s.log.at(max(st.commit, st.base.index)))
+		c.Committed(s.node, st.commit)
+		s.told.isFirstToCommit = c.LedgerEnd() > before
+		g.owner.counts.Commits += c.LedgerEnd() - before
+	}
+	s.commitSnapshot(st.base)
+	s.told.isCandidate = st.isCandidate
+	return nil
+}
+
+// allHold reports whether each voter has an entry. Then no leader can lack it, whatever its term (§5.4.2).
+func (g *group) allHold(conf checker.Configuration, e position) bool {
+	lacks := func(node uint64) bool { return !g.cluster.Holds(node, e.index, e.term) }
+	return !slices.ContainsFunc(conf.Voters, lacks) && !slices.ContainsFunc(conf.Outgoing, lacks)
+}
+
+// checkStored checks that the disk has the state at an unlock, after which any goroutine may respond. A vote or entries that
+// only the disk still has do no harm.
+func (s *server) checkStored() {
+	before, now := s.unstored, s.ballot
+	var detail string
+	switch {
+	case now.term > s.storedBallot.term:
+		s.unstored, detail = ruleTermNotStored, fmt.Sprintf("is in term %d, and has stored term %d", now.term, s.storedBallot.term)
+	case now.granted != 0 && now.granted == now.field && now.field != s.storedBallot.field:
+		s.unstored, detail = ruleVoteNotStored, fmt.Sprintf("term %d: has voted for n%d, and has not stored that vote", now.term, now.granted)
+	case s.stored < s.log.last:
+		s.unstored, detail = ruleLogNotStored, fmt.Sprintf("its log ends at %s, and it has stored that log only up to index %d", s.log.end(), s.stored)
+	default:
+		s.unstored = ""
+	}
+	if s.unstored != "" && s.unstored != before {
+		s.violate(checker.Durability, s.unstored, checker.Evidence{}, "%s", detail)
+	}
+}
+
+// bind makes the server keep what it has stored. It may have sent that to others.
+func (s *server) bind() {
+	c, stored := &s.group.cluster, s.storedBallot
+	if !s.instance.storesLater && stored.term == s.ballot.term && stored.field == s.ballot.field {
+		stored = s.ballot // the write may have come before the change of the role
+	} else if !s.instance.storesLater {
+		stored.granted = 0
+	}
+	if s.bound.granted == s.node && c.Leader(stored.term) != s.node { // takeBallot knows whether it has given up
+		s.group.ignored = ruleTwoVotes
+	}
+	s.bound = stored
+	c.Promised(s.node, stored.term, stored.granted)
+	s.group.ignored = ""
+	if last := min(s.stored, s.checked); last >= s.log.base.index {
+		s.boundEnd, c.WatchDisks = s.log.at(last), true
+		c.Acked(s.node, last)
+	}
+}
+
+func (s *server) beginWrite(m *message) error {
+	field, err := s.glimpse(&m.state)
+	if err != nil {
+		return err
+	}
+	s.commitSnapshot(m.state.base)
+	s.instance.writes[m.write] = &write{parts: m.parts, ballot: s.nextBallot(s.ballot, &m.state, field), last: m.state.last}
+	if m.write == 0 {
+		s.endWrite(0)
+	}
+	return nil
+}
+
+func (s *server) endWrite(number int) {
+	in := s.instance
+	w := in.writes[number]
+	if w == nil { // the Raft has called done twice
+		return
+	}
+	delete(in.writes, number)
+	if w.parts&partBallot != 0 {
+		s.noteVote(w.ballot)
+		if number == 0 || number > in.newestWrite && w.ballot.term >= s.storedBallot.term {
+			s.storedBallot, in.newestWrite = w.ballot, max(number, in.newestWrite)
+		}
+	}
+	if w.parts&partLog != 0 && w.last >= s.stored {
+		s.stored = w.last
+		s.group.cluster.Durable(s.node, s.stored)
+	}
+	if in.storesLater && !in.isCrashed {
+		s.bind()
+	}
+}
