@@ -39,7 +39,8 @@ func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
 	for _, finding := range run.SteeredPast() {
 		one.Steered[store.Pair(run.Scenario, finding)] = runs
 	}
-	if s.tally.Add(&one); err != nil {
+	s.tally.Add(&one)
+	if err != nil {
 		return
 	}
 	var d sim.Digest

@@ -46,7 +46,8 @@ func (s *shop) Apply(index uint64, command, dst []byte) []byte {
 		if s.bug == "keeps the command" {
 			s.Values[key] = command[len(command)-len(words[2]):]
 		}
-		if s.Puts++; s.bug == "draws numbers" && s.chance.IntN(100) == 0 {
+		s.Puts++
+		if s.bug == "draws numbers" && s.chance.IntN(100) == 0 {
 			s.Puts++
 		}
 		if words[0] == "put" {
