@@ -45,6 +45,11 @@ type letter struct {
 	packet   []byte
 }
 
+func (l letter) message() (m raft.Message) {
+	_ = raft.DecodeMessage(l.packet, &m) // finish has decoded it
+	return m
+}
+
 // CheckLateMessages runs cores from server.Drive through many short histories with elections, partitions and snapshots,
 // in which any message can arrive late, and again. It finds mistakes of Raft itself for which a run of a scenario needs
 // luck, such as a vote or an acknowledgement of an earlier term that counts. It demands no progress. Let [CheckCore] pass first.
@@ -170,9 +175,7 @@ func (h *history) flood(m *member) bool {
 }
 
 func (h *history) deliver(l letter) bool {
-	var in raft.Message
-	_ = raft.DecodeMessage(l.packet, &in) // finish has decoded it
-	m := h.members[l.to-1]
+	in, m := l.message(), h.members[l.to-1]
 	if key := (serverInTerm{m.id, in.Term}); in.Type == raft.MsgVoteResp && !in.Reject && !slices.Contains(h.votes[key], in.From) {
 		h.votes[key] = append(h.votes[key], in.From)
 	}
@@ -181,8 +184,26 @@ func (h *history) deliver(l letter) bool {
 	if st := m.core.Status(); in.Type == raft.MsgVote && in.Term < before.Term && before.Vote == raft.None && st.Vote == in.From {
 		return m.wrong("Step: it is in term %d, and grants its vote to a request of term %d; it must refuse a request of an earlier term", before.Term, in.Term)
 	}
-	return h.finish(m, &in)
+	first := len(h.all)
+	return h.finish(m, &in) && h.checkEarlierLeader(m, &before, &in, h.all[first:])
 }
+
+// checkEarlierLeader finds a leader that follows the leader of an earlier term. Either sign alone can be right: a timer may end
+// a leadership in Step, and the committed entries of such a request do no harm.
+func (h *history) checkEarlierLeader(m *member, before *raft.Status, in *raft.Message, responses []letter) bool {
+	hasSteppedDown := before.Role == raft.StateLeader && !m.leads
+	if !hasSteppedDown || !isReplication(in) || in.Term >= before.Term {
+		return true
+	}
+	for _, l := range responses {
+		if out := l.message(); out.Type == raft.MsgAppResp && !out.Reject && out.Index > 0 {
+			return m.wrong("Step: it leads term %d, and steps down to accept an append or a snapshot of term %d; it must refuse a request of an earlier term", before.Term, in.Term)
+		}
+	}
+	return true
+}
+
+func isReplication(m *raft.Message) bool { return m.Type == raft.MsgApp || m.Type == raft.MsgSnap }
 
 // finish completes the writes of a server, and checks what it has done. in is the message that it has got, or nil.
 func (h *history) finish(m *member, in *raft.Message) bool {
@@ -257,7 +278,7 @@ func (h *history) checkCommitted(m *member, st *raft.Status) bool {
 }
 
 func (h *history) checkAcknowledgement(m *member, st *raft.Status, in, out *raft.Message) bool {
-	isResponse := in != nil && in.From == out.To && in.Term == out.Term && (in.Type == raft.MsgApp || in.Type == raft.MsgSnap)
+	isResponse := in != nil && in.From == out.To && in.Term == out.Term && isReplication(in)
 	leader := h.leaders[out.Term]
 	switch {
 	case !isResponse || out.Term != st.Term || leader == nil:

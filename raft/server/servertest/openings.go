@@ -14,6 +14,7 @@ type opening struct {
 func openings() []opening {
 	return []opening{
 		{3, (*history).twoCandidates}, {3, (*history).snapshotBelowTail}, {3, (*history).snapshotInConflict}, {5, (*history).oldAcknowledgement},
+		{3, (*history).appendBelowSnapshot},
 	}
 }
 
@@ -52,6 +53,23 @@ func (h *history) oldAcknowledgement() bool {
 	return h.lead(1, 2, 3, 4, 5) && h.propose(n1, 6) && h.carry(1, 2) &&
 		h.lead(3, 4, 5) && h.talk(3, 1) &&
 		h.lead(1, 4, 5) && h.propose(n1, 6) && h.carry(2, 1) && h.talk(1, 4)
+}
+
+// appendBelowSnapshot lets n3 refuse late appends of n1, which leads again and may then go far back in its log. By then, n3
+// has a snapshot, and after it entries that n1 lacks.
+func (h *history) appendBelowSnapshot() bool {
+	n1, n3 := h.members[0], h.members[2]
+	isStale := h.lead(1, 2, 3) && h.propose(n1, 2) && h.talk(1, 2, 3)
+	late := slices.DeleteFunc(slices.Clone(h.all), func(l letter) bool { return l.from != 1 || l.to != 3 })
+	isStale = isStale && h.lead(3, 1, 2) && h.snapshot(n3) && h.propose(n3, 3)
+	h.waiting = nil
+	if !isStale || !h.lead(1, 2) || !h.propose(n1, 3) {
+		return false
+	}
+	h.waiting = nil
+	hasNewTerm := h.propose(n1, 0) && h.carry(1, 3)
+	h.waiting = late
+	return hasNewTerm && h.carry(1, 3) && h.carry(3, 1) && h.talk(1, 3)
 }
 
 // lead lets a server stand for election, and talk to these voters.
