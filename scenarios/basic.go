@@ -38,9 +38,19 @@ func With(newCore server.NewCore, can server.Abilities) []Scenario {
 			continue
 		}
 		s.NewCore, s.Abilities, s.Weight = newCore, &can, weightForOtherCores(s.Name)
+		s.Make = withAnySnapshot(s.Make)
 		list = append(list, s)
 	}
 	return list
+}
+
+// withAnySnapshot lets servers take snapshots of each size. A core that has shortened its log by itself cannot do without one.
+func withAnySnapshot(makeCase func(seed uint64) *Case) func(seed uint64) *Case {
+	return func(seed uint64) *Case {
+		c := makeCase(seed)
+		c.Options.Cluster.MaxSnapshotBytes = Defaults().Cluster.MaxSnapshotBytes
+		return c
+	}
 }
 
 // weightForOtherCores follows the textbook mistakes that a scenario finds in a CPU second, in the tutorial's Raft and in

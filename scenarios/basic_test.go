@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"raftsim/internal/dev/testlevel"
@@ -100,5 +101,21 @@ func TestWithoutAbilities(t *testing.T) {
 	want := contract.UntriedReadIndex | contract.UntriedTransfers | contract.UntriedSnapshots | contract.UntriedChanges
 	if untried&want != want {
 		t.Errorf("left out: %v, want at least %v", untried.Names(), want.Names())
+	}
+}
+
+// A core that shortens its log by itself would wait for ever for a snapshot that is too large.
+func TestOtherCoresGetSnapshotsOfEachSize(t *testing.T) {
+	isLimited := func(list []Scenario) bool {
+		limits := list[slices.IndexFunc(list, func(s Scenario) bool { return s.Name == "limits" })]
+		for seed := range uint64(200) {
+			if limits.Make(seed).Options.Cluster.MaxSnapshotBytes < Defaults().Cluster.MaxSnapshotBytes {
+				return true
+			}
+		}
+		return false
+	}
+	if own, other := isLimited(Builtin()), isLimited(With(server.NewRaft, server.Abilities{Snapshots: true})); !own || other {
+		t.Errorf("the size is limited for the built-in Raft: %v, for another core: %v", own, other)
 	}
 }

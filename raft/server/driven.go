@@ -44,7 +44,7 @@ func (c driven) Step(now int64, from *raft.Message) error {
 	if m.Type == raft.MsgSnap {
 		whole := m
 		whole.Conf, m.Conf, m.Data = new(m.Conf.Clone()), new(m.Conf.Clone()), nil
-		c.arrived, c.given[m.Index] = &whole, snapshotIn(&whole)
+		c.arrived, c.notes.held[m.Index] = &whole, snapshotIn(&whole)
 	}
 	c.step(m)
 	c.flush(from)
@@ -75,8 +75,10 @@ func (c driven) Tick(now int64) {
 	if t.took > handoverTimeouts*c.cfg.ElectionTimeout {
 		*t = handover{}
 	}
+	c.isTicking = true
 	c.adapter.Tick()
 	c.flush(nil)
+	c.isTicking = false
 }
 
 // Campaign implements Core. A process that waits for the write of its term starts no further election.
@@ -165,9 +167,11 @@ func (c driven) Snapshotted(now int64, meta raft.SnapshotMeta) {
 	c.now, c.previous, c.snapshot = now, c.snapshot.Index, meta.Clone()
 	c.disk.compact(meta.Index)
 	if meta.Index > c.forgotten && meta.Index <= c.state.Commit {
-		c.forgotten, c.given[meta.Index] = meta.Index, c.snapshot
+		c.forgotten, c.notes.held[meta.Index] = meta.Index, c.snapshot
 		c.adapter.(compacter).Compact(meta.Clone())
+		c.notes.isCompacting = true
 		c.flush(nil)
+		c.notes.isCompacting = false
 	}
 }
 

@@ -76,3 +76,47 @@ func TestSnapshotBeyondCommitOfRaft(t *testing.T) {
 		t.Errorf("the log begins with entry %d, want 3", first)
 	}
 }
+
+// hasty is an adapter whose Raft leads, and from its second tick on takes a snapshot after each further entry.
+type hasty struct {
+	follower
+	driver *Driver
+}
+
+func (h *hasty) Flush() State {
+	return State{Role: raft.StateLeader, Term: 1, Commit: h.last, LastIndex: h.last}
+}
+func (h *hasty) Compact(raft.SnapshotMeta) {}
+
+func (h *hasty) Tick() {
+	h.last++
+	h.driver.Write([]raft.Entry{{Index: h.last, Term: 1}})
+	m := raft.Message{Type: raft.MsgSnap, From: 1, To: 2, Term: 1, Index: h.last, LogTerm: 1}
+	if h.last == 1 {
+		m.Type = raft.MsgApp
+	}
+	h.driver.Send(m)
+}
+
+func TestLeaderWhoseSnapshotsAreAheadOfTheirData(t *testing.T) {
+	members := raft.ConfState{Voters: []uint64{1, 2, 3}}
+	cfg := raft.Config{ID: 1, ElectionTimeout: time.Second, HeartbeatInterval: 100 * time.Millisecond}
+	core, err := Drive(func(d *Driver, _ Start) Adapter { return &hasty{driver: d} }, Abilities{Snapshots: true})(cfg, 0,
+		raft.InitialState{HardState: raft.HardState{Term: 1}, ConfState: members})
+	if err != nil {
+		t.Fatal(err)
+	}
+	tick := func(want raft.MessageType, wantsSnapshot bool) {
+		t.Helper()
+		core.Tick(core.Deadline())
+		if rd := core.Ready(); len(rd.Dependent) != 1 || rd.Dependent[0].Type != want || rd.WantsSnapshot != wantsSnapshot {
+			t.Fatalf("%+v, want one %v", rd, want)
+		}
+	}
+	tick(raft.MsgApp, false)
+	tick(raft.MsgApp, true)
+	tick(raft.MsgApp, true)
+	core.Snapshotted(0, raft.SnapshotMeta{Index: 2, Term: 1, ConfState: members})
+	tick(raft.MsgSnap, true)
+	tick(raft.MsgApp, true)
+}

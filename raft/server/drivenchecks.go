@@ -8,7 +8,7 @@ import (
 	"raftsim/raft"
 )
 
-// This file has the mistakes of a Raft that only its Driver can see. The driver delays messages, and fills in
+// This file and drivensnapshots.go have the mistakes of a Raft that only its Driver can see. The driver delays messages, and fills in
 // values from its own copy of the log and the snapshot, so the checkers see only the right ones.
 
 // ReportMistakes names the function that gets these mistakes, each with the signature of a rule of package checker.
@@ -83,39 +83,8 @@ func (d *Driver) checkKnown(e *raft.Entry) {
 	}
 }
 
-// checkSent takes a MsgSnap. Its members are optional.
-func (d *Driver) checkSent(m *raft.Message) {
-	s := raft.SnapshotMeta{Index: m.Index, Term: m.LogTerm}
-	if m.Conf != nil {
-		s.ConfState = *m.Conf
-	}
-	needsMembers := m.Conf != nil && d.state.Snapshot.Index > 0 // other adapters may leave Conf empty
-	if hasNone := len(d.given) == 0 && s.Index == 0; !hasNone {
-		d.checkSnapshot("sends", "MsgSnap", &s, needsMembers)
-	}
-}
-
-// checkSnapshot compares a snapshot that the Raft names with the one that it was given. That need not be the newest one,
-// because a Raft may postpone a compaction, or finish a transfer.
-func (d *Driver) checkSnapshot(verb, place string, s *raft.SnapshotMeta, needsMembers bool) {
-	hasMembers := !s.ConfState.IsEmpty() || needsMembers && d.can.ChangesMembers()
-	switch right, isKnown := d.given[s.Index]; {
-	case !isKnown:
-		d.accuse("SMS/snapshot-differs", "%s a snapshot that ends with entry %d (%s), but no snapshot from Start, Compact or a leader ends there; the newest ends with entry %d",
-			verb, s.Index, place, d.forgotten)
-	case s.Term != right.Term:
-		d.accuse("SMS/snapshot-differs", "%s the snapshot of entry %d with term %d (%s), but that entry is of term %d", verb, s.Index, s.Term, place, right.Term)
-	case hasMembers && !hasSameMembers(&s.ConfState, &right.ConfState):
-		d.accuse("CFG/committed-config-differs", "%s the snapshot of entry %d with the members %s (%s), but as of that entry they are %s",
-			verb, s.Index, raft.DescribeConfState(nil, &s.ConfState), place, raft.DescribeConfState(nil, &right.ConfState))
-	}
-}
-
 // checkState takes the result of Flush, whose log is no longer than the stored one.
 func (d *Driver) checkState(s *State) {
-	if s.Snapshot.Index > 0 {
-		d.checkSnapshot("keeps", "State.Snapshot", &s.Snapshot, true)
-	}
 	// If the commit index has not risen, the log was cut, and the checkers see that.
 	if s.Commit > max(d.live.Commit, d.disk.last()) {
 		d.accuse("SMS/commit-beyond-log", "raises its commit index to %d (State.Commit), but its log ends with entry %d", s.Commit, d.disk.last())

@@ -52,8 +52,8 @@ func TestMistakesThatOnlyTheDriverSees(t *testing.T) {
 	cut := func(index uint64) call { return func(_ *Driver, s *State) { s.LastIndex = index } }
 
 	for name, tc := range map[string]struct {
-		step, flush []call
-		want        string
+		compact, step, flush []call
+		want                 string
 	}{
 		"a vote before its write":             {step: []call{vote, save(3, 2)}, want: "DUR/vote-not-on-disk"},
 		"a vote between its term and itself":  {step: []call{save(3, 0), vote, save(3, 2)}, want: "DUR/vote-not-on-disk"},
@@ -68,7 +68,13 @@ func TestMistakesThatOnlyTheDriverSees(t *testing.T) {
 		"a snapshot with another term":        {flush: []call{sendSnapshot(4, 3, nil)}, want: "SMS/snapshot-differs"},
 		"an older one with another term":      {flush: []call{sendSnapshot(2, 2, nil)}, want: "SMS/snapshot-differs"},
 		"with the index 0":                    {flush: []call{sendSnapshot(0, 0, nil)}, want: "SMS/snapshot-differs"},
-		"with a lower index":                  {flush: []call{sendSnapshot(3, 2, nil)}, want: "SMS/snapshot-differs"},
+		"with an index before its start":      {flush: []call{sendSnapshot(1, 1, nil)}, want: "SMS/snapshot-differs"},
+		"with an index that it has skipped":   {step: []call{install, commit(9)}, flush: []call{sendSnapshot(8, 3, nil)}, want: "SMS/snapshot-differs"},
+		"its own with another term":           {step: []call{commit(6)}, flush: []call{sendSnapshot(5, 3, nil)}, want: "SMS/snapshot-differs"},
+		"its own with other members":          {step: []call{commit(6), keep(5, 2, four)}, want: "CFG/committed-config-differs"},
+		"its own beyond the commit index":     {step: []call{keep(5, 2, three)}, want: "SMS/snapshot-differs"},
+		"Compact takes another index":         {compact: []call{keep(3, 2, three)}, want: "SMS/snapshot-differs"},
+		"another one than it keeps":           {step: []call{keep(4, 2, three)}, flush: []call{sendSnapshot(3, 2, nil)}, want: "SMS/snapshot-differs"},
 		"with the last index":                 {flush: []call{sendSnapshot(6, 2, nil)}, want: "SMS/snapshot-differs"},
 		"with other members":                  {flush: []call{sendSnapshot(4, 2, &four)}, want: "CFG/committed-config-differs"},
 		"it keeps other members":              {step: []call{keep(4, 2, four)}, want: "CFG/committed-config-differs"},
@@ -87,6 +93,9 @@ func TestMistakesThatOnlyTheDriverSees(t *testing.T) {
 		"a snapshot without members":         {step: []call{keep(4, 2, raft.ConfState{})}, flush: []call{sendSnapshot(4, 2, nil)}},
 		"with members in another order":      {flush: []call{sendSnapshot(4, 2, &raft.ConfState{Voters: []uint64{3, 1, 2}})}},
 		"it postpones the compaction":        {step: []call{keep(2, 1, three)}, flush: []call{sendSnapshot(2, 1, &three)}},
+		"it sends a snapshot of its own":     {step: []call{sendSnapshot(5, 2, &three), commit(6)}},
+		"its own is older than the driver's": {flush: []call{sendSnapshot(3, 2, nil)}},
+		"it keeps a snapshot of its own":     {step: []call{commit(6), keep(6, 2, three)}, flush: []call{sendSnapshot(6, 2, &three)}},
 		"it installs the snapshot":           {step: []call{save(3, 0), install, ack(9), keep(9, 3, four)}},
 	} {
 		var driver *Driver
@@ -101,7 +110,6 @@ func TestMistakesThatOnlyTheDriverSees(t *testing.T) {
 		}
 		var broken, texts []string
 		core.(driven).ReportMistakes(func(signature, text string) { broken, texts = append(broken, signature), append(texts, text) })
-		core.Snapshotted(0, raft.SnapshotMeta{Index: 4, Term: 2, ConfState: three})
 		all := func(calls []call) func() {
 			return func() {
 				for _, c := range calls {
@@ -109,6 +117,8 @@ func TestMistakesThatOnlyTheDriverSees(t *testing.T) {
 				}
 			}
 		}
+		p.flush = all(tc.compact)
+		core.Snapshotted(0, raft.SnapshotMeta{Index: 4, Term: 2, ConfState: three})
 		p.step, p.flush = all(tc.step), all(tc.flush)
 		if err := core.Step(0, &raft.Message{Type: raft.MsgSnap, From: 2, To: 1, Term: 3, Index: 9, LogTerm: 3, Conf: &four}); err != nil {
 			t.Fatal(err)

@@ -31,6 +31,8 @@ type Driver struct {
 	forgotten     uint64            // the Raft has no entries up to here
 	arrived       *raft.Message     // with a snapshot, while the Raft handles it
 	wantsSnapshot bool
+	peers         map[uint64]*peer
+	isTicking     bool
 
 	sent, urgent []raft.Message // since the last Flush
 	waiters      []durableWaiter
@@ -39,8 +41,8 @@ type Driver struct {
 	openReads    []namedRead // oldest first
 	answers      []raft.ReadState
 
-	asker  asker                        // zero outside Adapter.Step
-	given  map[uint64]raft.SnapshotMeta // by index: the snapshots that the Raft has got
+	asker  asker // zero outside Adapter.Step
+	notes  snapshotNotes
 	report func(signature, text string)
 	broken []string // the signatures that are reported
 }
@@ -53,7 +55,8 @@ type durableWaiter struct {
 
 func newDriver(cfg raft.Config, now int64, in *raft.InitialState, can Abilities) *Driver {
 	const idShift, incarnationShift = 56, 32
-	d := &Driver{cfg: cfg, can: can, now: now, timer: NewTimer(cfg, now, in.HardState), given: map[uint64]raft.SnapshotMeta{}}
+	d := &Driver{cfg: cfg, can: can, now: now, timer: NewTimer(cfg, now, in.HardState)}
+	d.notes.held, d.peers = map[uint64]raft.SnapshotMeta{}, map[uint64]*peer{}
 	d.readName = cfg.ID<<idShift | in.Incarnation<<incarnationShift%(1<<idShift)
 	d.disk = NewBlocking(in, func() raft.Status { return d.live })
 	d.disk.keepsCommit = true
@@ -75,7 +78,7 @@ func newDriver(cfg raft.Config, now int64, in *raft.InitialState, can Abilities)
 func (d *Driver) restart() {
 	d.waiters, d.forgotten = nil, d.snapshot.Index
 	if d.snapshot.Index > 0 {
-		d.given[d.snapshot.Index] = d.snapshot
+		d.notes.held[d.snapshot.Index] = d.snapshot
 	}
 	d.adapter = d.start(d, Start{
 		Config: d.cfg, Term: d.disk.state.Term, Vote: d.disk.state.Vote, Commit: d.committed(),
@@ -141,7 +144,7 @@ func snapshotIn(m *raft.Message) raft.SnapshotMeta {
 // For a MsgSnap, the driver adds the data of the snapshot, and its configuration if Conf is nil.
 func (d *Driver) Send(m raft.Message) {
 	d.asker.note(&m)
-	if m.Type != raft.MsgSnap || d.addSnapshot(&m) {
+	if d.prepare(&m) {
 		d.sent = append(d.sent, m)
 	}
 }
@@ -152,7 +155,7 @@ func (d *Driver) SendNow(m raft.Message) {
 	switch {
 	case !isFromLeader(&m):
 		d.Send(m)
-	case m.Type != raft.MsgSnap || d.addSnapshot(&m):
+	case d.prepare(&m):
 		d.urgent = append(d.urgent, m)
 	}
 }
@@ -178,27 +181,14 @@ func (d *Driver) Now() int64 { return d.now }
 // refuses votes while its leader lives must be told so, because its followers get no ticks.
 func (d *Driver) LeaderIsSilent() bool { return d.timer.Silent(d.now) }
 
-// addSnapshot makes a message carry the newest snapshot, and reports whether that is new enough.
-// It asks for another one if the receiver has joined since, because some Rafts refuse a snapshot that does
-// not list them.
-func (d *Driver) addSnapshot(m *raft.Message) bool {
-	d.checkSent(m)
-	s := d.snapshot
-	isTooOld := s.Index == 0 || s.Index < m.Index
-	hasJoined := !s.ConfState.IsMember(m.To) && d.configAt(d.disk.applied).conf.IsMember(m.To)
-	d.wantsSnapshot = d.wantsSnapshot || isTooOld || hasJoined
-	m.Index, m.LogTerm, m.Conf, m.Offset, m.Length, m.Size = s.Index, s.Term, &s.ConfState, 0, s.Size, s.Size
-	return !isTooOld
-}
-
 // flush follows each call of the adapter. m is the message that it has handled, or nil.
 func (d *Driver) flush(m *raft.Message) {
-	s := d.adapter.Flush()
+	s := d.flushAdapter()
 	if d.isRemovedLeader(&s) {
 		d.adapter.Tick() // its last heartbeats tell the others of the commitment
-		d.live.Commit = max(d.live.Commit, d.adapter.Flush().Commit)
+		d.live.Commit = max(d.live.Commit, d.flushAdapter().Commit)
 		d.restart()
-		s = d.adapter.Flush()
+		s = d.flushAdapter()
 	}
 	if s.LastIndex > d.disk.last() {
 		breach("Flush: State.LastIndex is %d, but Driver.Write and Driver.Install have stored the log only up to entry %d", s.LastIndex, d.disk.last())
@@ -210,6 +200,12 @@ func (d *Driver) flush(m *raft.Message) {
 	d.describe(s, m)
 	st := d.disk.Status()
 	d.timer.Observe(d.now, m, &st)
+}
+
+func (d *Driver) flushAdapter() State {
+	s := d.adapter.Flush()
+	d.checkSnapshots(&s)
+	return s
 }
 
 // byReceiver sorts messages, so that a Raft which loops over a map of its peers is deterministic.

@@ -15,6 +15,19 @@ func TestPlantedMistakes(t *testing.T) {
 		installs = "if !r.has(m.Index, m.LogTerm) {\n\t\tr.install"
 		oldTerm  = "case m.Term < r.term: //"
 	)
+	ownSnapshots := []string{
+		compact, compact + " if snapshot.Index <= r.first() { return }",
+		"func (r *Raft) Step(m Message) {", `func (r *Raft) Step(m Message) {
+			if r.commit > r.first()+2 {
+				own := r.at(r.commit)
+				for _, e := range r.log[:r.commit+1-r.first()] {
+					if e.Members != nil {
+						own.Members = e.Members
+					}
+				}
+				r.Compact(own)
+			}`,
+	}
 	plants := []struct {
 		edits []string // pairs of an old and a new text
 		want  string
@@ -27,6 +40,12 @@ func TestPlantedMistakes(t *testing.T) {
 			"\t\tSnapshot: raft.SnapshotMeta{", "\t\t// ", "r, snapshot := a.raft, a.raft.log[0]", "r := a.raft",
 			"out.Conf = &raft.ConfState{Voters: m.Members}", "",
 		}, "PASS"},
+		{ownSnapshots, "PASS"},
+		{append([]string{"\t\tSnapshot: raft.SnapshotMeta{", "\t\t// ", "r, snapshot := a.raft, a.raft.log[0]", "r := a.raft"}, ownSnapshots...), "PASS"},
+		{[]string{compact, compact + " snapshot.Index--"}, "but Compact has given it that of entry"},
+		{[]string{"Index: r.first(), LogTerm", "Index: r.first() - 1, LogTerm"}, "but the one that it keeps ends with entry"},
+		{[]string{"(m.Kind == Append || m.Kind == Snapshot) && m.Term", "m.Kind == Append && m.Term"}, "steps down to accept"},
+		{[]string{"To: m.From, Index: r.first()})", "To: m.From, Index: r.last().Index})"}, "which does not have that entry"},
 		{[]string{"\tr.store(m.Entries...)\n", "\tdefer r.store(m.Entries...)\n"}, "stores it only afterwards (Driver.Write)"},
 		{[]string{"LogTerm: r.log[0].Term, M", "LogTerm: r.term, M"}, "(MsgSnap), but that entry is of term"},
 		{[]string{", Members: r.log[0].Members})", "})"}, "with the members () (MsgSnap)"},
@@ -53,7 +72,8 @@ func TestPlantedMistakes(t *testing.T) {
 		}
 	}
 	program := buildWith(t, sources, `"testing"; "raftsim/raft/server/servertest"`, `check := func(t *testing.T) {
-		if servertest.CheckCore(t, newCore, can); !t.Failed() {
+		servertest.CheckCore(t, newCore, can)
+		if !t.Failed() {
 			servertest.CheckLateMessages(t, newCore, can)
 		}
 	}
