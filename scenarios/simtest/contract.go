@@ -42,15 +42,23 @@ func checkContract(t testing.TB, app *application.Subject, scenario string, s se
 			return report(seed, breach)
 		}
 	}
-	if s.pause == 0 || excused != nil { // the check of the clock would blame the clock for that breach
+	if s.clock == 0 || excused != nil { // the check of the clock would blame the clock for that breach
 		t.Logf("%s: not checked whether the state machine depends on the clock", scenario)
 		return ""
 	}
-	switch clock := checkClock(t, scenario, s, l); {
-	case clock.Cut != "":
-		return fmt.Sprintf("%s: inconclusive: cannot tell whether the state machine depends on the clock: %s", scenario, l.explain(errors.New(clock.Cut)))
-	case clock.Breach != "" && counts(errors.New(clock.Breach)):
-		return report(s.seed, errors.New(clock.Breach))
+	for version := range app.Machines() {
+		clock, err := checkClock(t, clockOrder{Scenario: scenario, Version: version, Seed: s.seed, Budget: s.clock}, l)
+		switch {
+		case err != nil:
+			return fmt.Sprintf("%s: inconclusive: cannot tell whether the state machine depends on the clock: %s%s, or do without this check: -sim.clock=0",
+				scenario, app.Version(version), l.explain(err))
+		case clock.Breach != "":
+			if breach := errors.New(app.Version(version) + clock.Breach); counts(breach) {
+				return report(s.seed, breach)
+			}
+		case clock.unchecked() != "":
+			t.Logf("%s: %s%s", scenario, app.Version(version), clock.unchecked())
+		}
 	}
 	return ""
 }

@@ -57,6 +57,7 @@ func (c *tally) every(t *testing.T, period time.Duration, f func()) {
 
 func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 	const clock = "breaks its contract: it depends on the real clock"
+	const short = 500 * time.Millisecond // no ticker passes through a year in that time
 	worker := make(chan chan bool)
 	go func() {
 		for reply := range worker {
@@ -69,7 +70,7 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 		name       string
 		prepare    func(*tally)
 		acceptsAll bool
-		pause      time.Duration
+		clock      time.Duration
 		want       string
 	}{
 		{name: "expires after a month", want: clock, prepare: func(c *tally) {
@@ -81,12 +82,42 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 				last = time.Now()
 			}
 		}},
-		{name: "expires after a day, with a fast ticker", want: clock, prepare: func(c *tally) {
+		{name: "expires after a year, with a fast ticker", clock: short, want: clock, prepare: func(c *tally) {
 			began := time.Now()
-			c.every(t, 100*time.Millisecond, func() {})
+			c.every(t, time.Millisecond, func() {})
 			c.before = func([]byte) {
-				if time.Since(began) > day {
+				if time.Since(began) > 365*day {
 					c.value = 0
+				}
+			}
+		}},
+		{name: "a ticker ends it after 300 days", clock: short, want: clock, prepare: func(c *tally) {
+			var last time.Time
+			c.before = func([]byte) { last = time.Now() }
+			c.every(t, time.Second, func() {
+				if time.Since(last) > 300*day {
+					c.value = 0
+				}
+			})
+		}},
+		{name: "its worker has a ticker", clock: short, prepare: func(c *tally) {
+			work := make(chan bool)
+			c.before = func([]byte) { work <- true }
+			go func() {
+				for ticks := time.Tick(time.Second); t.Context().Err() == nil; {
+					select {
+					case <-work:
+					case <-ticks:
+					}
+				}
+			}()
+		}},
+		{name: "its metric refuses a negative time", clock: short, prepare: func(c *tally) {
+			began := time.Now()
+			c.every(t, time.Second, func() {})
+			c.before = func([]byte) {
+				if time.Since(began) < 0 {
+					panic("a counter cannot decrease")
 				}
 			}
 		}},
@@ -111,7 +142,7 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 				}
 			}
 		}},
-		{name: "has metrics", pause: time.Hour, prepare: func(c *tally) {
+		{name: "has metrics", clock: short, prepare: func(c *tally) {
 			var last time.Time
 			var idle time.Duration
 			c.before = func([]byte) { last = time.Now() }
@@ -128,7 +159,7 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			cat := tallyCatalogue(t, tc.prepare, tc.acceptsAll)
-			got := strings.Join(seeds(t, cat, "tally", settings{seed: 7, runs: 1, hang: time.Minute, pause: cmp.Or(tc.pause, longestPause)}, nil), "\n")
+			got := strings.Join(seeds(t, cat, "tally", settings{seed: 7, runs: 1, hang: time.Minute, clock: cmp.Or(tc.clock, time.Minute)}, nil), "\n")
 			if !strings.Contains(got, tc.want) || tc.want == "" && got != "" {
 				t.Errorf("got %q, want %q", got, tc.want)
 			}
@@ -163,13 +194,13 @@ func tallyCatalogue(t *testing.T, prepare func(*tally), acceptsAll bool) *scenar
 	return cat
 }
 
-func TestClockCheckWithoutAnEndIsInconclusive(t *testing.T) {
-	cat := tallyCatalogue(t, func(c *tally) { c.every(t, 10*time.Millisecond, func() {}) }, false)
-	app := application.Of(cat, "tally")
+func TestClockThatStandsStillIsInconclusive(t *testing.T) {
+	stop := t.Context().Done() // a bubble lets no time pass while a goroutine waits for it
+	app := application.Of(tallyCatalogue(t, func(*tally) { go func() { <-stop }() }, false), "tally")
 	if serveClock(t, app, "tally") {
 		return
 	}
-	if got := checkClock(t, "tally", settings{pause: longestPause}, limit{hang: time.Second}); !strings.Contains(got.Cut, "-sim.pause=") {
+	if got, err := checkClock(t, clockOrder{Scenario: "tally", Budget: 100 * time.Millisecond}, limit{hang: time.Second}); err == nil {
 		t.Errorf("%+v", got)
 	}
 }
@@ -188,7 +219,7 @@ func TestSecondProcess(t *testing.T) {
 			}
 			file := filepath.Join(t.TempDir(), "cleaned")
 			t.Setenv(variable, file)
-			got := checkContract(t, app, "tally", settings{pause: longestPause}, limit{hang: time.Minute}, nil)
+			got := checkContract(t, app, "tally", settings{clock: time.Minute}, limit{hang: time.Minute}, nil)
 			if !strings.Contains(got, want) || want == "" && got != "" || !exists(file) {
 				t.Errorf("got %q, want %q; has cleaned up: %v", got, want, exists(file))
 			}

@@ -21,12 +21,11 @@
 //	                                           seed and the function that does not return
 //	go test -sim.shrink=1m                     looks longer for a smaller case of a failure (default 10s;
 //	                                           0 does not look)
-//	go test -sim.pause=24h                     lets less time pass between two commands of a state machine, to
-//	                                           check that it ignores the clock (default and most: 370 days;
-//	                                           0 does not check)
+//	go test -sim.clock=1m                      gives the ticker of a state machine longer to pass through a year, in
+//	                                           the check that it ignores the clock (default 20s; 0 does not check)
 //
 // Each flag can also be set in the environment: SIM_SEED, SIM_RUNS, SIM_REPLAY, SIM_KNOWN,
-// SIM_MAX_INCONCLUSIVE, SIM_HANG, SIM_SHRINK, SIM_PAUSE. The flag has priority.
+// SIM_MAX_INCONCLUSIVE, SIM_HANG, SIM_SHRINK, SIM_CLOCK. The flag has priority.
 //
 // A failure is written as a seed file to the folder in SIM_OUT, or to raftsim-failures in the
 // temporary folder of the system. The smallest case that shows the same failure is beside it. With
@@ -49,7 +48,7 @@ import (
 )
 
 // Flags are the flags that this package adds to a test binary.
-type Flags struct{ seed, runs, replay, known, maxInconclusive, hang, shrink, pause *string }
+type Flags struct{ seed, runs, replay, known, maxInconclusive, hang, shrink, clock *string }
 
 // Register adds the flags to those of the test binary. Call it once, before the flags are parsed:
 // in the declaration of a package-level variable in a _test.go file.
@@ -64,7 +63,7 @@ func register(set *flag.FlagSet) *Flags {
 		maxInconclusive: set.String("sim.max-inconclusive", "",
 			"`share` of inconclusive runs of a scenario above which its test fails (SIM_MAX_INCONCLUSIVE; default "+defaultShare+")"),
 		shrink: set.String("sim.shrink", "", "longest `time` to look for a smaller case of a failure; 0 does not look (SIM_SHRINK; default 10s)"),
-		pause:  set.String("sim.pause", "", "longest `time` between two commands in the check that a state machine ignores the clock; 0 does not check (SIM_PAUSE; default 370 days)"),
+		clock:  set.String("sim.clock", "", "longest real `time` for the pauses in the check that a state machine ignores the clock; 0 does not check (SIM_CLOCK; default 20s)"),
 		hang:   set.String("sim.hang", "", "longest `time` that a run may take; 0 for no limit (SIM_HANG; default 1m)"),
 	}
 }
@@ -81,13 +80,14 @@ type settings struct {
 	share  sim.Ratio // highest fraction of inconclusive runs
 	hang   time.Duration
 	shrink time.Duration
-	pause  time.Duration
+	clock  time.Duration
 
-	isRandom bool // the seed was drawn
+	isRandom  bool // the seed was drawn
+	isVerbose bool // go test -v
 }
 
 func (f *Flags) settings() (settings, error) {
-	s := settings{seed: 1, replay: given(f.replay, "SIM_REPLAY"), known: given(f.known, "SIM_KNOWN"), hang: campaign.DefaultHang, shrink: 10 * time.Second, pause: longestPause}
+	s := settings{seed: 1, replay: given(f.replay, "SIM_REPLAY"), known: given(f.known, "SIM_KNOWN"), hang: campaign.DefaultHang, shrink: 10 * time.Second, clock: 20 * time.Second}
 	var err error
 	if text := given(f.seed, "SIM_SEED"); strings.EqualFold(text, campaign.RandomSeed) {
 		s.seed, s.isRandom = campaign.DrawSeed(), true
@@ -109,7 +109,7 @@ func (f *Flags) settings() (settings, error) {
 		value             *string
 		flag, environment string
 		duration          *time.Duration
-	}{{f.hang, "-sim.hang", "SIM_HANG", &s.hang}, {f.shrink, "-sim.shrink", "SIM_SHRINK", &s.shrink}, {f.pause, "-sim.pause", "SIM_PAUSE", &s.pause}} {
+	}{{f.hang, "-sim.hang", "SIM_HANG", &s.hang}, {f.shrink, "-sim.shrink", "SIM_SHRINK", &s.shrink}, {f.clock, "-sim.clock", "SIM_CLOCK", &s.clock}} {
 		if text := given(d.value, d.environment); text != "" {
 			if *d.duration, err = time.ParseDuration(text); err != nil || *d.duration < 0 {
 				return s, fmt.Errorf("%s or %s: %q is not a duration like 10s", d.flag, d.environment, text)

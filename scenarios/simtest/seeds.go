@@ -45,6 +45,7 @@ func (f *Flags) Seeds(t *testing.T, cat *scenarios.Catalogue, names ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	s.isVerbose = testing.Verbose()
 	if s.isRandom {
 		if err := testcache.Disable(); err != nil {
 			t.Fatal(err)
@@ -162,13 +163,19 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 	test, _, _ := strings.Cut(t.Name(), "/")
 	h := hints(cat, name, goTest(test))
 	var made campaign.Totals
+	logGaps := func(lines []string) {
+		if len(problems) > 0 && !s.isVerbose {
+			return // go test would print them above the failure
+		}
+		for _, line := range lines {
+			t.Logf("%s: %s", name, line)
+		}
+	}
 	defer func() {
 		for finding, at := range reported {
 			problems[at] = fmt.Sprintf("%s in %d of %d seeds\n%s", finding, failing[finding], made.Runs, problems[at])
 		}
-		for _, line := range made.Exempt.Lines(made.Runs) {
-			t.Logf("%s: %s", name, line)
-		}
+		logGaps(made.Exempt.Lines(made.Runs))
 	}()
 	for seed := s.seed; seed-s.seed < s.runs; seed++ {
 		if limit.over() {
@@ -253,9 +260,7 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 		problems = append(problems, name+": the time of go test was over before the last checks of its runs (-timeout)")
 	}
 	tested := evidence.Judge(&made.Evidence)
-	for _, line := range evidence.Lines(tested, nil) {
-		t.Logf("%s: %s", name, line)
-	}
+	logGaps(evidence.Lines(tested, nil))
 	if tested.Lacks() && len(problems) == 0 {
 		problems = append(problems, fmt.Sprintf("%s: inconclusive: %s", name, tested.Missing[0]))
 	}

@@ -48,9 +48,9 @@ func TestSettings(t *testing.T) {
 		}
 	}
 	s, err := parse()
-	check(s, err, settings{seed: 1, share: sim.Ratio{Num: 1, Den: 100}, hang: time.Minute, shrink: 10 * time.Second, pause: longestPause})
+	check(s, err, settings{seed: 1, share: sim.Ratio{Num: 1, Den: 100}, hang: time.Minute, shrink: 10 * time.Second, clock: 20 * time.Second})
 	s, err = parse("-sim.seed=0x2a", "-sim.runs=3", "-sim.replay=x.seed", "-sim.max-inconclusive=1/3", "-sim.hang=2s", "-sim.shrink=3s")
-	check(s, err, settings{seed: 42, runs: 3, replay: "x.seed", share: sim.Ratio{Num: 1, Den: 3}, hang: 2 * time.Second, shrink: 3 * time.Second, pause: longestPause})
+	check(s, err, settings{seed: 42, runs: 3, replay: "x.seed", share: sim.Ratio{Num: 1, Den: 3}, hang: 2 * time.Second, shrink: 3 * time.Second, clock: 20 * time.Second})
 	t.Setenv("SIM_SEED", "82c7a43")
 	t.Setenv("SIM_RUNS", "7")
 	t.Setenv("SIM_REPLAY", "y.seed")
@@ -58,7 +58,7 @@ func TestSettings(t *testing.T) {
 	t.Setenv("SIM_HANG", "0")
 	t.Setenv("SIM_SHRINK", "0")
 	s, err = parse("-sim.runs=3")
-	check(s, err, settings{seed: 0x82c7a43, runs: 3, replay: "y.seed", share: sim.Ratio{Num: 1, Den: 2}, hang: 0, pause: longestPause})
+	check(s, err, settings{seed: 0x82c7a43, runs: 3, replay: "y.seed", share: sim.Ratio{Num: 1, Den: 2}, hang: 0, clock: 20 * time.Second})
 	for _, bad := range []string{"-sim.runs=0", "-sim.runs=many", "-sim.seed=many", "-sim.max-inconclusive=many", "-sim.hang=many", "-sim.hang=-1s", "-sim.shrink=many"} {
 		if _, err := parse(bad); err == nil || !strings.Contains(err.Error(), bad[1:9]) {
 			t.Errorf("%s: %v", bad, err)
@@ -67,6 +67,17 @@ func TestSettings(t *testing.T) {
 }
 
 // Each kind of violation is reported once, with a file and the next commands.
+func TestGapsDoNotBuryAFailure(t *testing.T) {
+	t.Setenv("SIM_OUT", t.TempDir())
+	for _, isVerbose := range []bool{false, true} {
+		test := &hurried{TB: t, deadline: time.Now().Add(time.Hour)}
+		problems := seeds(test, builtin(t), "canary", settings{seed: 1, runs: 1, isVerbose: isVerbose}, nil)
+		if len(problems) == 0 || strings.Contains(test.log, "not checked") != isVerbose {
+			t.Errorf("with -v=%v, %d problems have the log %q", isVerbose, len(problems), test.log)
+		}
+	}
+}
+
 func TestViolationsAreReported(t *testing.T) {
 	out := t.TempDir()
 	t.Setenv("SIM_OUT", out)
@@ -299,7 +310,7 @@ func TestNotDeterministicIsExplained(t *testing.T) {
 		t.Fatalf("%d problems: %q", len(problems), problems)
 	}
 	for _, part := range []string{"(SMS/state-differs) on n", "  not deterministic: ", "  first difference at step ", ", after entry ", "  likely cause: the state machine's state after entry ",
-		"statemachinetest.Check", "restless-SMS-state-differs-1.seed"} {
+		"restless-SMS-state-differs-1.seed"} {
 		if !strings.Contains(problems[0], part) {
 			t.Errorf("the report lacks %q:\n%s", part, problems[0])
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"strconv"
+	"unicode"
 	"unicode/utf8"
 
 	"raftsim/raft/statemachine"
@@ -73,12 +74,16 @@ func poison(b []byte) {
 	}
 }
 
-// Text returns printable text in quotes, and other bytes as hexadecimal digits.
+// Text returns bytes in quotes if most of them are text, and otherwise as hexadecimal digits.
 func Text(b []byte) string {
+	others := 0
 	for _, r := range string(b) {
-		if r == utf8.RuneError || !strconv.IsPrint(r) {
-			return fmt.Sprintf("%x", b)
+		if isText := r != utf8.RuneError && (unicode.IsPrint(r) || unicode.IsSpace(r)); !isText {
+			others++
 		}
+	}
+	if others > 0 && 2*others >= len(b) {
+		return fmt.Sprintf("%x", b)
 	}
 	return strconv.Quote(string(b))
 }

@@ -26,17 +26,17 @@ func (s Script) Record(m statemachine.StateMachine) (Trace, error) {
 	return t, nil
 }
 
-// Repeat applies the script to another instance, and returns the first difference. It calls pause before each step.
-func (t Trace) Repeat(m statemachine.StateMachine, pause func(step int)) error {
-	for i, step := range t.steps {
-		pause(i)
-		o, err := observe(m, step)
-		if err == nil {
-			err = t.seen[i].differs(o)
-		}
-		if err != nil {
-			return fmt.Errorf("command %d %s: %w", i, Text(step.Command), err)
-		}
+// Repeat applies one step to another instance, which has got the earlier ones, and returns a difference. The script may be shorter.
+func (t Trace) Repeat(m statemachine.StateMachine, i int) error {
+	if i >= len(t.steps) {
+		return nil
+	}
+	o, err := observe(m, t.steps[i])
+	if err == nil {
+		err = t.seen[i].differs(o)
+	}
+	if err != nil {
+		return fmt.Errorf("command %d %s: %w", i, Text(t.steps[i].Command), err)
 	}
 	return nil
 }

@@ -19,6 +19,7 @@ type Script struct {
 
 // Step is a command, and the queries that a statemachine.Reader gets after it.
 type Step struct {
+	Name    string // of the operation, if it has one
 	Index   uint64
 	Now     int64 // log time
 	Command []byte

@@ -119,7 +119,7 @@ func (w *World) adviseOnStates(violations []checker.Violation) {
 	}
 	for i := range violations {
 		if likely := SuspectedMethods(violations[i]); likely != "" {
-			violations[i].Detail += "; the likely cause is " + likely + " of the state machine: test it with statemachinetest.Check"
+			violations[i].Detail += "; the likely cause is " + likely + " of the state machine"
 		}
 	}
 }

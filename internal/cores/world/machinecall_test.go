@@ -102,7 +102,7 @@ func TestDifferentStatesNameWhatToLookAt(t *testing.T) {
 	p := newPlay(t, nil, "blackout #0 = at 1s for 100ms side n2")
 	p.config.Server.SnapshotEntries = 10
 	p.config.Application = workload.Guard(forgetfulApplication{})
-	const want = "; the likely cause is AppendSnapshot or Restore of the state machine: test it with statemachinetest.Check"
+	const want = "; the likely cause is AppendSnapshot or Restore of the state machine"
 	for _, v := range p.run().outcome.Violations {
 		if v.Signature() == "SMS/snapshot-differs" && strings.HasSuffix(v.Detail, want) {
 			return

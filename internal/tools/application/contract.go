@@ -69,7 +69,7 @@ func commandsOf(script machinecheck.Script) string {
 	const mostShown = 24
 	var words []string
 	for _, step := range script.Steps[:min(len(script.Steps), mostShown)] {
-		words = append(words, machinecheck.Text(step.Command))
+		words = append(words, step.Name+" "+machinecheck.Text(step.Command))
 	}
 	if more := len(script.Steps) - mostShown; more > 0 {
 		words = append(words, fmt.Sprintf("and %d more", more))

@@ -64,7 +64,7 @@ func (s *Subject) draw(seed uint64, count int) (ops []operation) {
 		} else {
 			op.Command, op.input = choice.Command(nil, op.client, op.seq)
 		}
-		op.Command = bytes.Clone(op.Command)
+		op.Name, op.Command = choice.Text, bytes.Clone(op.Command)
 		op.Index = last.Index + 1 + words.Below(2)
 		op.Now = last.Now + words.Between(1, int64(20*time.Millisecond))
 		op.Queries = last.Queries

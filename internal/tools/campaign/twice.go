@@ -169,7 +169,7 @@ func diverged(cat *scenarios.Catalogue, cases [2]*scenarios.Case, a, b *scenario
 	case err != nil:
 		e.Cause = fmt.Sprintf("not found: run %d with a trace failed: %v", e.Traced, err)
 	case alone(a) || alone(b):
-		e.Cause = "servers that applied the same entries have different states in one and the same run: the state machine " + dependsOnMore("commands") + checkMachine
+		e.Cause = "servers that applied the same entries have different states in one and the same run: the state machine " + dependsOnMore("commands")
 	default:
 		e.Cause = fmt.Sprintf("not found: %d more runs with a trace agreed with each other in their first %d steps. Look for code of the scenario that %s",
 			e.Traced, min(a.Steps, tracedSteps), dependsOnMore("input"))
@@ -199,14 +199,11 @@ func dependsOnMore(than string) string {
 	return "depends on something besides its " + than + ", such as time, map order, a global variable or math/rand"
 }
 
-// checkMachine says how to test a state machine.
-const checkMachine = ". Test it with statemachinetest.Check"
-
 // cause returns the likely cause of a difference. All earlier steps and states are equal, so the
 // cause is in the code that produced the first different step or state.
 func cause(d *sim.Difference) string {
 	a, b := &d.States[0], &d.States[1]
-	machine := dependsOnMore("commands") + checkMachine
+	machine := dependsOnMore("commands")
 	switch {
 	case a.By == 0 || b.By == 0:
 		return causeOfStep(d)
@@ -220,9 +217,9 @@ func cause(d *sim.Difference) string {
 	case a.By == sim.BySnapshot:
 		return fmt.Sprintf("the state that the state machine restored from the snapshot of entry %d differs between two runs of the same commands: it %s", a.Entry, machine)
 	case a.Hash != b.Hash:
-		return "the hash of the state differs although it was the same after every entry: the state machine's Hash " + dependsOnMore("state") + checkMachine
+		return "the hash of the state differs although it was the same after every entry: the state machine's Hash " + dependsOnMore("state")
 	}
-	return "the disks hold other bytes at the end of two runs of the same steps: AppendSnapshot of the state machine " + dependsOnMore("state") + checkMachine
+	return "the disks hold other bytes at the end of two runs of the same steps: AppendSnapshot of the state machine " + dependsOnMore("state")
 }
 
 // causeOfStep names the code that produces an event of this kind.
@@ -234,7 +231,7 @@ func causeOfStep(d *sim.Difference) string {
 	case same && kind == "request" && strings.HasPrefix(sender, "c"):
 		return "client " + sender + " sends another command: the application's choice of operations, or the Command of a choice, " + dependsOnMore("arguments")
 	case same && kind == "reply" && question(d.A) == question(d.B):
-		return sender + " gives another answer after the same commands: the Query of the state machine " + dependsOnMore("state") + checkMachine
+		return sender + " gives another answer after the same commands: the Query of the state machine " + dependsOnMore("state")
 	}
 	who := actor(d)
 	switch {

@@ -121,9 +121,6 @@ func TestDivergedNamesTheCause(t *testing.T) {
 			if d.Where.States[0].By != tc.by || !strings.Contains(d.Cause, tc.cause) {
 				t.Errorf("want %q", tc.cause)
 			}
-			if tc.part != "command" && tc.part != "model" && !strings.HasSuffix(d.Cause, "Test it with statemachinetest.Check") {
-				t.Error("the cause does not name statemachinetest.Check")
-			}
 			t.Log(err)
 		})
 	}
@@ -160,7 +157,7 @@ func TestConfirmKeepsTheFinding(t *testing.T) {
 		t.Fatalf("%+v, %v, %v", found, diverged, err)
 	}
 	for _, part := range []string{"moody, seed 1: not deterministic", "the first run broke: state machine safety (SMS/state-differs)",
-		"first difference at step ", ", after entry ", "likely cause: ", "statemachinetest.Check"} {
+		"first difference at step ", ", after entry ", "likely cause: "} {
 		if !strings.Contains(diverged.Error(), part) {
 			t.Errorf("the error lacks %q:\n%v", part, diverged)
 		}
