@@ -100,7 +100,8 @@ func (f *Finding) IsListedIn(p *Plan, now time.Time) bool {
 
 // UnfinishedSearch is the reason for a night that is inconclusive because of a pending search.
 func UnfinishedSearch(identity string) string {
-	return "the search that confirms the fix of " + identity + " is unfinished: the next night goes on with it, and a longer --time ends it sooner"
+	return "the search that confirms the fix of " + identity + " is unfinished: the next night with this store goes on with it; " +
+		"for a verdict sooner, give a longer --time, or list the finding as known"
 }
 
 // judgeSearches adds a reason for each open finding that may still be there, and that no entry of the night lists.

@@ -82,6 +82,22 @@ func TestCampaignUnderTimeoutKeepsItsReport(t *testing.T) {
 	}
 }
 
+// To the campaign, a sleep is like an endless loop: the run never asks whether it must stop.
+func TestASignalEndsACampaignWhoseCoreDoesNotReturn(t *testing.T) {
+	for when, want := range map[string]string{"running": "interrupted after 0 runs", "shrinking": "ES/term-went-back"} {
+		t.Run(when, func(t *testing.T) {
+			t.Parallel()
+			report, status := signalled(t, console.Text, when == "shrinking", func() {
+				signalSelf(syscall.SIGTERM)
+				time.Sleep(time.Hour)
+			})
+			if status.ExitStatus() != ExitInterrupted || !strings.Contains(report, want) || strings.Contains(report, "did not end") {
+				t.Errorf("status %#x, want exit code 130 and %q:\n%s", status, want, report)
+			}
+		})
+	}
+}
+
 func TestSecondCtrlCEndsTheProgram(t *testing.T) {
 	// A background job ignores the signal, and a child inherits that unless its parent catches it. signal.Ignored cannot tell:
 	// it is false once an earlier test has caught the signal.

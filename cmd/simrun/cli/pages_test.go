@@ -65,3 +65,32 @@ func TestPagesThatOnlyPlay(t *testing.T) {
 		}
 	}
 }
+
+func TestAPageThatDoesNotFitIntoTheTimeGetsItsCommand(t *testing.T) {
+	cat := builtinScenarios(t)
+	t.Chdir(t.TempDir())
+	campaign := func(flags string) string {
+		var out strings.Builder
+		args := strings.Fields("campaign canary --seeds 1 --shrink 0 --pages " + flags)
+		if code := MainOf(cat, Options{Name: "sim", Source: outsideSource{cat: cat}}, args, &out, &out); code != ExitViolation {
+			t.Fatalf("%s: exit code %d\n%s", flags, code, &out)
+		}
+		return strings.Join(strings.Fields(out.String()), " ")
+	}
+	const stem = "simrun-out/canary-ES-term-went-back-1"
+	for _, flags := range []string{"--time 1ns", "--time 1ns --store store --night 1"} {
+		out := campaign(flags)
+		if _, err := os.Stat(stem + ".html"); err == nil || !strings.Contains(out, "make its page: sim view "+stem+".seed") {
+			t.Errorf("%s: %s", flags, out)
+		}
+	}
+	if out := campaign("--time 1ns --store store --night 2"); !strings.Contains(out, "stored cases: reproduced 1; the stored cases have left no time") {
+		t.Errorf("a night without time: %s", out)
+	}
+	out := campaign("--time 1h --store store --night 3 -v")
+	for _, want := range []string{"page: " + stem + ".html", " stored cases 1 ", " pages 2 "} {
+		if !strings.Contains(out, want) || strings.Contains(out, "no time") {
+			t.Errorf("the output lacks %q: %s", want, out)
+		}
+	}
+}

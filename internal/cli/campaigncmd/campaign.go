@@ -125,7 +125,7 @@ did not end.`,
 	flags.StringVar(&f.seeds, "seeds", "1-100", "`range` of seeds: A-B, A- (from A on), one seed, or random; 1- with --time")
 	usage.AddSeedNames(cmd, "seeds")
 	flags.StringVar(&f.shard, "shard", "", "run only part `I/N` of the seeds, like 2/3; together, the parts 1/N to N/N make all runs")
-	flags.DurationVar(&f.time, "time", 0, "search for this long, and end within a tenth more (at least one run is made); without a last seed, scenarios that find more bugs get more runs")
+	flags.DurationVar(&f.time, "time", 0, "search for this long, and end within a tenth more (at least one run is made, and each stored case is replayed); without a last seed, scenarios that find more bugs get more runs")
 	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs and builds; 0 for one per core")
 	flags.StringVar(&f.out, "out", "simrun-out", "`folder` for seed files; created with the first file")
 	flags.StringArrayVar(&f.ignore, "ignore", nil, "do not count violations of these `rules` or properties, like LIVE/no-leader,BOUND; may be repeated")
@@ -136,7 +136,7 @@ did not end.`,
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run that takes longer, and go on (exit code 70); 0 for no limit")
 	flags.DurationVar(&f.shrink, "shrink", 10*time.Second, "search this long for a smaller case of each finding; 0 for no search; without this flag, real servers get 100 runs for each, as far as --time permits")
 	usage.AddExperiments(cmd, &f.experiments)
-	flags.BoolVar(&f.pages, "pages", false, "also write the page of view for each finding (5 MB each)")
+	flags.BoolVar(&f.pages, "pages", false, "also write the page of view for each finding (5 MB each), as far as --time permits")
 	flags.BoolVar(&f.requireControl, "require-control", false, "for real servers: exit with 3 unless the self-check detects its deliberate data loss")
 	f.store.add(cmd)
 	a.AddVolume(cmd)
@@ -228,13 +228,13 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 	if a.isBrief() {
 		a.onlyAnnounce(f, show)
 	}
+	f.begun, f.config.Meter = time.Now(), campaign.NewMeter()
 	if f.store.dir != "" {
 		done := a.Busy(console.FirstSilence, "comparing the known entries with the stored cases")
 		f.renames = night.FollowRenames(ctx, &f.config, f.store.dir)
 		done()
 	}
 	f.older, _ = os.ReadDir(f.out) // it need not exist
-	f.begun = time.Now()
 	f.setup = a.checkSetup(ctx, f, show)
 	f.control = a.runControl(ctx, f)
 	if f.store.dir != "" {
@@ -258,6 +258,11 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 	} else if failed != nil {
 		a.SetCode(exit.Internal)
 	}
+	remaining, cancel := f.remaining(ctx)
+	defer cancel()
+	if f.pages { // their runs get the catalogue of the command
+		defer a.Substitute(f.config.Meter.Counting(a.Catalogue(), campaign.ForPages, interrupt.Stopper(remaining).Stopped))()
+	}
 	if f.night != nil {
 		failed = f.night.end(ctx, s, failed)
 	}
@@ -266,9 +271,10 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 	}
 	if f.pages {
 		var unwritten error
-		f.written, unwritten = pages.WritePages(s.Kept)
+		f.written, unwritten = pages.WritePages(remaining, worstFirst(s))
 		failed = errors.Join(failed, a.After(unwritten))
 	}
+	s.ByPurpose = f.config.Meter.Total()
 	if a.Format() == console.JUnit { // it has no case for a Go test that skips
 		a.AddToName(skippedWords(s))
 	}

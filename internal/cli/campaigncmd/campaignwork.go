@@ -48,15 +48,15 @@ func (a *app) workLeft(k campaign.Kept) campaign.Command {
 }
 
 // writePurposes says what the runs of each purpose have cost.
-func writePurposes(w io.Writer, costs campaign.Costs) {
+func writePurposes(w io.Writer, indent string, costs campaign.Costs) {
 	var all time.Duration
 	for _, c := range costs {
 		all += c.CPU
 	}
-	fmt.Fprintln(w, "  runs and CPU time by purpose:")
+	fmt.Fprintln(w, indent+"runs and CPU time by purpose:")
 	for p, c := range costs {
 		if c != (campaign.Cost{}) {
-			fmt.Fprintf(w, "    %-20v %8d %9.2fs %3.0f %%\n", campaign.Purpose(p), c.Runs, c.CPU.Seconds(), 100*float64(c.CPU)/float64(max(all, 1)))
+			fmt.Fprintf(w, "%s  %-20v %8d %9.2fs %3.0f %%\n", indent, campaign.Purpose(p), c.Runs, c.CPU.Seconds(), 100*float64(c.CPU)/float64(max(all, 1)))
 		}
 	}
 }

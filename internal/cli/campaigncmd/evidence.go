@@ -20,7 +20,7 @@ func (a *app) runControl(ctx context.Context, f *campaignFlags) *evidence.Contro
 		return nil
 	}
 	res, err := setup.ControlResult(func() (*scenarios.Result, error) {
-		return a.runCheck(ctx, setup.Control(), f.hang, "running the self-check")
+		return a.runCheck(ctx, setup.Control(), f, "running the self-check")
 	})
 	if err != nil {
 		problem, _, _ := strings.Cut(err.Error(), "\n")

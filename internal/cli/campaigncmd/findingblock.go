@@ -68,9 +68,7 @@ func (a *app) findingDetails(s *campaign.Summary, e entry, f *campaignFlags) str
 		}
 		writeUntriedAdditions(w, e.Result)
 	}
-	if page := f.written[e.File]; page != "" {
-		layout.WrapWords(w, "  ", "    ", []string{"page:", page})
-	}
+	a.writePage(w, e.Kept, f)
 	if !isBrief || names.OfTrials(v) == "" { // all runs of such a cause have the same bug
 		writeFurther(w, furtherCases(s, e.Finding))
 	}

@@ -96,6 +96,7 @@ func (a *app) openNight(ctx context.Context, f *campaignFlags, pages *showcmd.Pa
 	if err != nil {
 		return nil, storeFailure(err)
 	}
+	shard.UseCatalogue(f.config.Meter.Counting(f.config.Catalogue, campaign.ForStore, nil))
 	n := &storedCampaign{Shard: shard, app: a, flags: f}
 	n.writeStart()
 	done := a.Busy(console.FirstSilence, "replaying the stored cases, and runs like them")

@@ -152,6 +152,9 @@ func (n *storedCampaign) replayNotes() (notes []string) {
 	if len(words) > 0 {
 		notes = append(notes, "stored cases: "+strings.Join(words, ", "))
 	}
+	if len(words) > 0 && !n.HasTimeForSeeds() {
+		notes = append(notes, "the stored cases have left no time for new seeds: give a longer --time, or more shards")
+	}
 	for _, identity := range n.Undecided() {
 		notes = append(notes, store.UnfinishedSearch(identity))
 	}

@@ -68,6 +68,8 @@ func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 	}
 	if a.Quiet() {
 		a.writeWithoutSummary(&notes, s, f)
+	} else if !a.isBrief() {
+		writePurposes(&notes, "", s.ByPurpose)
 	}
 	switch {
 	case a.Code() == exit.Inconclusive:

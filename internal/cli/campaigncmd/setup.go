@@ -51,7 +51,7 @@ func (a *app) checkSetup(ctx context.Context, f *campaignFlags, show *progress.L
 	if err != nil {
 		return nil
 	}
-	res, err := a.runCheck(ctx, c, f.hang, "checking the setup of this build with a run without faults")
+	res, err := a.runCheck(ctx, c, f, "checking the setup of this build with a run without faults")
 	if err != nil {
 		return nil
 	}
@@ -91,8 +91,8 @@ func (a *app) checkSetup(ctx context.Context, f *campaignFlags, show *progress.L
 }
 
 // runCheck makes a run before a campaign, and says why the campaign has not begun if that takes long.
-func (a *app) runCheck(ctx context.Context, c *scenarios.Case, hang time.Duration, doing string) (*scenarios.Result, error) {
-	longest := max(longestCheck, hang)
+func (a *app) runCheck(ctx context.Context, c *scenarios.Case, f *campaignFlags, doing string) (*scenarios.Result, error) {
+	longest := max(longestCheck, f.hang)
 	limited, cancel := context.WithTimeout(ctx, longest)
 	defer cancel()
 	told := make(chan struct{})
@@ -102,7 +102,8 @@ func (a *app) runCheck(ctx context.Context, c *scenarios.Case, hang time.Duratio
 			fmt.Fprintf(a.Err(), "%s, for at most %v\n", doing, longest)
 		}
 	})
-	res, err := campaign.Guarded(a.Catalogue(), c, scenarios.RunOptions{Record: true, Stop: interrupt.Stopper(limited)}, hang)
+	cat := f.config.Meter.Counting(a.Catalogue(), campaign.ForChecks, nil)
+	res, err := campaign.Guarded(cat, c, scenarios.RunOptions{Record: true, Stop: interrupt.Stopper(limited)}, f.hang)
 	if !slow.Stop() {
 		<-told
 	}

@@ -258,7 +258,7 @@ func writeCampaign(w io.Writer, s *campaign.Summary) {
 		}
 		layout.Wrap(w, "  ", "    ", "by scenario: "+strings.Join(shares, ", "))
 	}
-	writePurposes(w, s.ByPurpose)
+	writePurposes(w, "  ", s.ByPurpose)
 	fmt.Fprintf(w, "  digest %s\n", scenarios.FormatDigest(s.Digest))
 	steps, virtual := s.Work()
 	fmt.Fprintf(w, "  speed %s runs/s, %s virtual s/s, %s steps/s with %d workers in %s\n", layout.Rate(s.Runs, s.Wall),

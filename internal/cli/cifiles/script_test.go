@@ -105,6 +105,17 @@ func TestJobsReplaySeedFiles(t *testing.T) {
 	}
 }
 
+func TestChangeSaysThatNoJobGoesOnWithItsSearch(t *testing.T) {
+	const advice = "no later job goes on with its search"
+	reports := func(text string) string {
+		return builds(`test $1 = report || exit 0; test $6 != json || echo "`+text+`" >$8; exit 3`) + "step build; step change a"
+	}
+	contains(t, shell(t, reports(`  \"search_unfinished\": true,`)), advice, "change: 3\n")
+	if out := shell(t, reports("{}")); strings.Contains(out, advice) {
+		t.Error(out)
+	}
+}
+
 func TestModulesChooseTheirGo(t *testing.T) {
 	contains(t, shell(t, builds("true")+`export GOTOOLCHAIN=local; step build; cat toolchain`), "build: 0\nauto\n")
 }

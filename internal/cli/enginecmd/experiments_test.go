@@ -14,6 +14,7 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/check/names"
+	"raftsim/internal/cli/subject"
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
@@ -177,16 +178,40 @@ func TestAListedSyncHidesNoBugWithItsSymptom(t *testing.T) {
 version = 4
 symptoms = ["a lost write"]
 callers = ["main.put < main.serve"]`)
-	const search = "--cluster . campaign mixed --seeds 3-4 --shrink 0 --known known.toml -v"
-	simrun(t, cli.ExitPass, search, "called by main.serve in 1 of 1 run", "steered past known.toml:1: 1 run", "deciding trials 2 ")
+	const search = "--cluster . campaign mixed --seeds 3-4 --shrink 0 --known known.toml -v --store store"
+	simrun(t, cli.ExitPass, search+" --night 1", "called by main.serve in 1 of 1 run", "steered past known.toml:1: 1 run", "deciding trials 2 ", "stored cases ")
+	simrun(t, cli.ExitPass, "report store")
 	must(0, os.WriteFile("sim/server/forgets.go", []byte(forgets), 0o644))
-	simrun(t, cli.ExitViolation, search+" --experiments off --store store --time 1h", "2 violations")
-	simrun(t, cli.ExitViolation, "report store")
+	simrun(t, cli.ExitViolation, search+" --night 2 --experiments off --time 1h", "2 violations")
+	simrun(t, cli.ExitViolation, "report store", "Night 2 is not green", "LIN/not-linearizable")
 	steered := must(filepath.Glob("simrun-out/*-4.seed"))
 	if len(steered) != 1 || !strings.Contains(textOf(steered[0]), "steer_past") {
 		t.Fatalf("the steered run has the files %q", steered)
 	}
 	simrun(t, cli.ExitViolation, "replay --experiments off "+steered[0], "reproduced", "the same run")
+}
+
+// busy keeps the server in its start. It makes system calls, so it does not count as stuck.
+const busy = `package main
+
+import ("crypto/sha256"; "time")
+
+func init() {
+	for data := make([]byte, 16<<20); ; time.Sleep(time.Nanosecond) {
+		data[0] = sha256.Sum256(data)[0]
+	}
+}
+`
+
+func TestASignalEndsACampaignWhoseServerIsBusy(t *testing.T) {
+	buildsServers(t)
+	t.Chdir(t.TempDir())
+	simrun(t, cli.ExitPass, "init cluster")
+	must(0, os.WriteFile("sim/server/busy.go", []byte(busy), 0o644))
+	outputOf(t, func(args []string, stdout, _ io.Writer) int {
+		w := &interrupter{at: "0/1 run", to: stdout} // the status line
+		return MainWithout(subject.Omitted{Checks: true}, args, w, w)
+	}, cli.ExitInterrupted, "--cluster . campaign mixed --seeds 1", []string{"mixed, seed 1 does not count", "interrupted after 0 runs"})
 }
 
 func TestAResumedNightHasOnlyTheCause(t *testing.T) {

@@ -79,7 +79,7 @@ func TestNativeTests(t *testing.T) {
 	if text := string(must(os.ReadFile("fixtures/a.txt"))); text != "real\n" {
 		t.Errorf("the real file has %q", text)
 	}
-	simrun(t, cli.ExitPass, "test ./store -run Machine -v", "ok    mine/store  1 seed, 10m0")
+	simrun(t, cli.ExitPass, "test ./store -run Machine -v", "CPU time by purpose: new seeds 1 ", "ok    mine/store  1 seed, 10m0")
 	command(t, cli.ExitInconclusive, test+"--run Skips|Order --skip Order", "none  mine/store", "no test ran; 1 skipped")
 	command(t, cli.ExitViolation, test+"--run Machine|Exits", "os.Exit(0)", "FAIL  mine/store")
 	command(t, cli.ExitViolation, test+"--run Stuck|Machine --short --timeout 20m", "store.awaitLeader", "test timed out")

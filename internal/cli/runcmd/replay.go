@@ -55,6 +55,9 @@ type replayFlags struct {
 	tested []string            // by them
 }
 
+// hasFurtherRuns reports whether a flag asks for more than the run of a file.
+func (f *replayFlags) hasFurtherRuns() bool { return f.measure || f.explicit != "" }
+
 // NewReplay returns the command replay.
 func NewReplay(con *console.Console, t *target.Target) *cobra.Command {
 	a := &app{Console: con, Target: t}
@@ -287,7 +290,8 @@ func (a *app) replay(path string, f *replayFlags) (*document.Report, error) {
 	if !target.IsAsRecorded(r) {
 		a.NoteOtherBuild(path, file)
 	}
-	if !f.isTold && r.Outcome != campaign.Reproduced || f.measure || f.explicit != "" { // further runs follow
+	maySearch := !f.isTold && r.Outcome != campaign.Reproduced
+	if maySearch || f.hasFurtherRuns() {
 		single.announce(r.Result)
 	}
 	own := *r // r can become the result of a similar run
@@ -302,10 +306,8 @@ func (a *app) replay(path string, f *replayFlags) (*document.Report, error) {
 	}
 	a.SetCode(replayCode(r.Outcome))
 	var diverged *campaign.DivergedError
-	// Another digest means that the code has changed, or that it is not deterministic.
-	confirms := r.Result.Verdict == scenarios.Violation || !r.Unstated && !a.several
-	isPlainRun := r.Result == own.Result && len(r.Result.Known) == 0 // neither a similar run nor --known has replaced it
-	if !r.SameDigest && confirms && !f.isTold && isPlainRun && single.next(r.Result, "confirming its failure") {
+	confirms := !f.isTold && a.needsSecondRun(r, own.Result) && single.next(r.Result, "confirming its failure")
+	if confirms {
 		var err error
 		_, diverged, err = single.confirm(r.Result, f.hang)
 		failed = errors.Join(failed, err)
@@ -333,10 +335,22 @@ func (a *app) replay(path string, f *replayFlags) (*document.Report, error) {
 	return report, errors.Join(err, failed)
 }
 
+// needsSecondRun reports whether the digest of a replay leaves open that the code is not deterministic. own is the result of the
+// file's own run.
+func (a *app) needsSecondRun(r *campaign.Replayed, own *scenarios.Result) bool {
+	isReplaced := r.Result != own || len(r.Result.Known) > 0 // by a similar run, or by --known
+	if r.SameDigest || isReplaced {
+		return false
+	}
+	reportsDigest := !r.Unstated && !a.several
+	return r.Result.Verdict == scenarios.Violation || reportsDigest
+}
+
 // ownRun makes the run of a file, and prints its trace or its story.
 func (a *app) ownRun(path string, file *scenarios.SeedFile, f *replayFlags) (*campaign.Replayed, error) {
 	f.isTold, f.isCut = false, false
-	needsWholeRun := f.trace || f.stopAt != "" || a.Verbose() || f.measure || f.explicit != ""
+	watchesAllSteps := f.trace || f.stopAt != "" || a.Verbose()
+	needsWholeRun := watchesAllSteps || f.hasFurtherRuns()
 	if f.story && !needsWholeRun {
 		r, shown, err := a.replayStory(file, f.known, f.hang)
 		if r != nil || err != nil {
@@ -474,7 +488,8 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	}
 	w := bufio.NewWriter(a.Out())
 	layout.WrapWords(w, "", "  ", append([]string{path + ":"}, strings.Fields(a.Paint(console.VerdictColour(a.Code()), r.Summary()))...))
-	if !r.Unstated && (r.Outcome == campaign.Different || r.Outcome == campaign.NotReached) {
+	hasOtherResult := r.Outcome == campaign.Different || r.Outcome == campaign.NotReached
+	if hasOtherResult && !r.Unstated {
 		layout.Wrap(w, "  ", "    ", "recorded was "+file.Expect.Verdict.String()+" "+file.Expect.Signature)
 	}
 	if r.Outcome == campaign.Another {
@@ -602,6 +617,7 @@ func olderName(file *scenarios.SeedFile, r *campaign.Replayed) []string {
 func (a *app) otherOrigin(file *scenarios.SeedFile, r *campaign.Replayed, isCut bool) []string {
 	then, now := origin.OfSeedFile(file), a.Origin(file.Case.Scenario)
 	isKeptCase := a.several && a.Code() == exit.Pass && then.Native == now.Native // it is always from an older commit
+	hasOtherDigest := !r.SameDigest && !r.Unstated && !isCut
 	switch {
 	case then == origin.Origin{}, isKeptCase:
 	case then != now:
@@ -610,7 +626,7 @@ func (a *app) otherOrigin(file *scenarios.SeedFile, r *campaign.Replayed, isCut 
 			text += " They differ in " + strings.Join(parts, " and ") + ", which can change the run."
 		}
 		return []string{text}
-	case then.Changed && !r.SameDigest && !r.Unstated && !isCut:
+	case then.Changed && hasOtherDigest:
 		return []string{"The file and this build are from " + now.Short() + ", but their changes can differ."}
 	}
 	return nil

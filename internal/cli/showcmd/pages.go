@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/layout"
 	"raftsim/internal/cli/target"
+	"raftsim/internal/run/abandon"
 	"raftsim/internal/run/recordfile"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/shrink"
@@ -118,41 +119,46 @@ func checkPage(path string, force bool) error {
 }
 
 // WritePages writes a page beside the seed file of each finding, or of its smallest case. It returns
-// the names of the pages by those of the seed files that findings have first.
-func (p *Pager) WritePages(kept []campaign.Kept) (map[string]string, error) {
+// the names of the pages by those of the seed files that findings have first. It leaves out the pages
+// that the end of ctx prevents.
+func (p *Pager) WritePages(ctx context.Context, kept []campaign.Kept) (map[string]string, error) {
 	pages := make(map[string]string)
 	var failed error
 	defer p.app.Busy(console.FirstSilence, "writing the pages of "+layout.Counted(uint64(len(kept)), "finding"))()
 	for _, k := range kept {
 		source := cmp.Or(k.Small, k.File)
-		if source == "" {
+		if source == "" || ctx.Err() != nil {
 			continue
 		}
 		path := strings.TrimSuffix(source, ".seed") + ".html"
-		if err := p.writePage(source, path); err != nil {
-			failed = errors.Join(failed, err)
+		html, err := abandon.After(ctx, func() ([]byte, error) { return p.pageOfFile(source, path) })
+		if err != nil && ctx.Err() != nil {
 			continue
 		}
-		pages[k.File] = path
+		if err == nil {
+			err = campaign.WriteFile(path, html, true)
+		}
+		if err == nil {
+			pages[k.File] = path
+		}
+		failed = errors.Join(failed, err)
 	}
 	return pages, failed
 }
 
-func (p *Pager) writePage(source, path string) error {
+// pageOfFile returns the page of a seed file, if it may replace the file at path.
+func (p *Pager) pageOfFile(source, path string) ([]byte, error) {
 	file, err := campaign.Read(p.app.Catalogue(), source)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	text, err := recordfile.ReadSeedFile(source)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := checkPage(path, false); err != nil {
-		return err
+		return nil, err
 	}
 	html, _, err := p.PageOf(file.Case, text, source)
-	if err != nil {
-		return err
-	}
-	return campaign.WriteFile(path, html, true)
+	return html, err
 }

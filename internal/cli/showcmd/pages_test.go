@@ -35,7 +35,7 @@ func TestPages(t *testing.T) {
 	first, small := write("first.seed", calm), write("first-small.seed", calm)
 	second, notes := write("second.seed", calm), write("second.html", "Notes.")
 	program := &view.Program{Packed: []byte("packed"), Loader: []byte("loader")}
-	pages, err := (&Pager{app: a, program: program}).WritePages([]campaign.Kept{{File: first, Small: small}, {File: second}, {}})
+	pages, err := (&Pager{app: a, program: program}).WritePages(t.Context(), []campaign.Kept{{File: first, Small: small}, {File: second}, {}})
 	want := filepath.Join(dir, "first-small.html")
 	if len(pages) != 1 || pages[first] != want || err == nil || !strings.Contains(err.Error(), notes+": it exists") {
 		t.Fatalf("pages %v, error %v", pages, err)

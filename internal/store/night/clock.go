@@ -91,6 +91,12 @@ func (s *Shard) hasTime() bool { return s.clock.used() < s.end }
 // mayGoOn is hasTime for work that a resumed shard makes up for.
 func (s *Shard) mayGoOn() bool { return s.hasTime() && s.ctx.Err() == nil }
 
+// Remaining returns a context that ends when no further run may begin.
+func (s *Shard) Remaining() (context.Context, context.CancelFunc) { return s.within(never) }
+
+// HasTimeForSeeds reports whether the stored cases have left the campaign more than the one run that it makes in any case.
+func (s *Shard) HasTimeForSeeds() bool { return s.plan.Time == 0 || s.last.BeforeSeeds < s.plan.Time }
+
 // maySearch reports whether a search may make a run. The first one may in any case, so that even short nights come to an end.
 func (s *Shard) maySearch() bool {
 	return s.clock.used() < s.searchEnd || !s.hasSearched && s.isReplaying

@@ -126,7 +126,9 @@ func (s *Shard) addPage(identity string) error {
 		page, err = abandon.After(s.ctx, func() ([]byte, error) { return s.Page(live.made, text, live.File) })
 	}
 	if err != nil {
-		s.omit(PartPage, identity, err)
+		if s.mayGoOn() { // otherwise its run was stopped
+			s.omit(PartPage, identity, err)
+		}
 		return nil
 	}
 	if live.Night != s.Night { // the entry that hides it may have changed

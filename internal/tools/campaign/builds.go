@@ -20,7 +20,7 @@ func (t *team) startBuilds(ctx context.Context) {
 	b := &t.builds
 	b.ended = make(chan struct{})
 	if rest := t.config.BuildRest; rest != nil {
-		b.rest = func() error { return rest(ctx) }
+		b.rest = func() error { return t.config.Meter.build(func() error { return rest(ctx) }) }
 	}
 	if t.config.Build == nil {
 		close(b.ended)
@@ -31,7 +31,8 @@ func (t *team) startBuilds(ctx context.Context) {
 	}
 	go func() {
 		defer close(b.ended)
-		err := t.config.Build(ctx, func(scenario int) { close(b.ready[scenario]) })
+		ready := func(scenario int) { close(b.ready[scenario]) }
+		err := t.config.Meter.build(func() error { return t.config.Build(ctx, ready) })
 		b.took = time.Since(t.begun)
 		if err != nil {
 			b.err = err

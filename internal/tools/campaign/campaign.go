@@ -92,10 +92,10 @@ type Config struct {
 	Failing func(Kept)
 
 	Journal Journal // saves the campaign, and resumes it; may be nil
+	Meter   *Meter  // for a caller that makes runs of its own; may be nil
 
 	costly map[string]bool // the scenarios of real servers
-	meter  *meter
-	onRun  func() // is called before each run; may be nil
+	onRun  func()          // is called before each run; may be nil
 	// These stop runs in their middle, and may be nil. isLate is for the work on findings, and also follows isInterrupted.
 	isInterrupted, isLate further.Halt
 
@@ -164,7 +164,7 @@ type Summary struct {
 	Refused    Refused
 	// Withdrawn has a run for each failure whose test needs the tests of Config.PutLast, as an experiment has shown.
 	Withdrawn []Run
-	// ByPurpose has the runs that this call of Do has begun.
+	// ByPurpose has the runs that this process has begun, with the earlier ones of Config.Meter.
 	ByPurpose Costs
 
 	catalogue *scenarios.Catalogue
@@ -251,7 +251,7 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 	defer t.cancel()
 	work, endWork := context.WithCancelCause(ctx)
 	defer endWork(nil)
-	t.config.owner, t.config.sightings, t.config.meter = &t.owner, &t.sightings, newMeter()
+	t.config.owner, t.config.sightings, t.config.Meter = &t.owner, &t.sightings, cmp.Or(c.Meter, NewMeter())
 	t.describeSystems()
 	t.config.isInterrupted = isHalted.Load
 	t.config.isLate = func() bool { return isHalted.Load() || t.slots != nil && context.Cause(work) == errLate } // a run of a core takes no time

@@ -173,7 +173,7 @@ func (c *collector) result() (*Summary, error) {
 	t, s := c.team, c.summary
 	s.correctClasses()
 	c.nameCheaperRuns()
-	s.ByPurpose = t.config.meter.total()
+	s.ByPurpose = t.config.Meter.Total()
 	s.Wall = t.used()
 	s.Digest = c.digest.Sum()
 	s.Interrupted = t.cut.Load() && min(c.next, s.Runs+s.Refused.Count) < t.total

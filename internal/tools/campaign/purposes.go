@@ -23,14 +23,17 @@ const (
 	ForSimilar // with the short runs that measure when their cluster forms
 	ForShrinking
 	ForStore
-	ForNoRun // the time between runs
+	ForPages
+	ForBuilds // beside the runs
+	ForNoRun  // the time between runs
 	purposes
 )
 
 func (p Purpose) String() string {
 	return [purposes]string{
 		ForSeeds: "new seeds", ForDeciding: "deciding trials", ForExperiments: "experiments", ForChecks: "checks of the setup", ForConfirming: "confirming",
-		ForPinning: "pinning", ForSimilar: "similar runs", ForShrinking: "shrinking", ForStore: "store", ForNoRun: "between runs",
+		ForPinning: "pinning", ForSimilar: "similar runs", ForShrinking: "shrinking", ForStore: "stored cases", ForPages: "pages", ForBuilds: "builds",
+		ForNoRun: "between runs",
 	}[p]
 }
 
@@ -39,7 +42,7 @@ func (p Purpose) ofTrials() Purpose {
 	switch p {
 	case ForSeeds:
 		return ForDeciding
-	case ForChecks, ForStore:
+	case ForChecks, ForStore, ForPages:
 		return p
 	}
 	return ForExperiments
@@ -54,9 +57,9 @@ type Cost struct {
 // Costs has a cost for each Purpose.
 type Costs [purposes]Cost
 
-// meter measures the costs of a campaign. All goroutines use it. The system tells only the CPU time of the whole process, so
+// Meter measures the costs of a command. All goroutines use it. The system tells only the CPU time of the whole process, so
 // runs at the same time share that in proportion to their real time.
-type meter struct {
+type Meter struct {
 	mutex   sync.Mutex
 	costs   Costs
 	running [purposes]int
@@ -68,10 +71,23 @@ type meter struct {
 	cpu      time.Duration
 }
 
-func newMeter() *meter { return &meter{changed: time.Now(), cpu: cpuTime()} }
+// NewMeter returns a meter that counts from this moment.
+func NewMeter() *Meter { return &Meter{changed: time.Now(), cpu: cpuTime()} }
+
+// Counting returns a catalogue whose runs count for a purpose, and stop at halt. That may be nil.
+func (m *Meter) Counting(cat *scenarios.Catalogue, p Purpose, halt further.Halt) *scenarios.Catalogue {
+	return cat.Observed(observer{Halt: halt, meter: m, purpose: p, hasRemarks: true})
+}
+
+// build counts the CPU time of a build.
+func (m *Meter) build(work func() error) error {
+	m.move(ForNoRun, ForBuilds, 0)
+	defer m.move(ForBuilds, ForNoRun, 0)
+	return work()
+}
 
 // move takes the begin or the end of a run: a worker goes from one purpose to another.
-func (m *meter) move(from, to Purpose, newRuns uint64) {
+func (m *Meter) move(from, to Purpose, newRuns uint64) {
 	const billEvery = 2 * time.Millisecond // a run of a core can be shorter, and reading takes a lock of the system
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
@@ -84,7 +100,7 @@ func (m *meter) move(from, to Purpose, newRuns uint64) {
 }
 
 // pass adds the time since the last change. running[ForNoRun] is the negative number of all runs.
-func (m *meter) pass() time.Time {
+func (m *Meter) pass() time.Time {
 	now := time.Now()
 	passed := now.Sub(m.changed)
 	for p, runs := range m.running[:ForNoRun] {
@@ -97,7 +113,7 @@ func (m *meter) pass() time.Time {
 	return now
 }
 
-func (m *meter) bill(now time.Time) {
+func (m *Meter) bill(now time.Time) {
 	var all time.Duration
 	for p := range purposes {
 		all += m.busy[p] - m.billed[p]
@@ -106,13 +122,21 @@ func (m *meter) bill(now time.Time) {
 		return
 	}
 	cpu := cpuTime()
+	hadBuild := m.busy[ForBuilds] > m.billed[ForBuilds]
 	for p := range purposes {
-		m.costs[p].CPU += time.Duration(float64(cpu-m.cpu) * float64(m.busy[p]-m.billed[p]) / float64(all))
+		busy := m.busy[p] - m.billed[p]
+		part := time.Duration(float64(cpu-m.cpu) * float64(busy) / float64(all))
+		if hadBuild && part > busy { // a run uses one core, and the time of a compiler arrives all at once, when it exits
+			m.costs[ForBuilds].CPU += part - busy
+			part = busy
+		}
+		m.costs[p].CPU += part
 	}
 	m.billed, m.billedAt, m.cpu = m.busy, now, cpu
 }
 
-func (m *meter) total() Costs {
+// Total returns the costs until this moment.
+func (m *Meter) Total() Costs {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	m.bill(m.pass())
@@ -120,14 +144,14 @@ func (m *meter) total() Costs {
 }
 
 // held returns for how long the runs of a purpose have held workers.
-func (m *meter) held(p Purpose) time.Duration {
+func (m *Meter) held(p Purpose) time.Duration {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	return m.busy[p]
 }
 
 // usualRun returns the mean time of the run of a seed.
-func (m *meter) usualRun() time.Duration {
+func (m *Meter) usualRun() time.Duration {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	return m.busy[ForSeeds] / time.Duration(max(m.costs[ForSeeds].Runs, 1))
@@ -137,7 +161,7 @@ func (m *meter) usualRun() time.Duration {
 type observer struct {
 	further.Halt
 	onRun      func() // may be nil
-	meter      *meter
+	meter      *Meter
 	purpose    Purpose
 	hasRemarks bool
 }
@@ -182,7 +206,7 @@ func (s *stopwatch) Stop() { s.end(ForNoRun) }
 // unless a known entry may depend on that result.
 func (c *Config) catalogueFor(p Purpose) *scenarios.Catalogue {
 	meetsKnown := p == ForSeeds || p == ForExperiments || p == ForShrinking || p == ForStore
-	o := observer{onRun: c.onRun, meter: c.meter, purpose: p, hasRemarks: p == ForConfirming || meetsKnown && c.Known.readsDetails()}
+	o := observer{onRun: c.onRun, meter: c.Meter, purpose: p, hasRemarks: p == ForConfirming || meetsKnown && c.Known.readsDetails()}
 	switch {
 	case p == ForStore: // its runs decide what is fixed, also after the campaign
 	case p != ForSeeds && p != ForChecks:
@@ -195,7 +219,7 @@ func (c *Config) catalogueFor(p Purpose) *scenarios.Catalogue {
 
 // WithoutRemarks returns a catalogue whose runs are like those with scenarios.RunOptions.NoRemarks.
 func WithoutRemarks(cat *scenarios.Catalogue) *scenarios.Catalogue {
-	return cat.Observed(observer{meter: newMeter()})
+	return cat.Observed(observer{meter: NewMeter()})
 }
 
 // runningJournal is a Journal that makes runs.

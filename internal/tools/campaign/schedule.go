@@ -50,7 +50,7 @@ func (c *collector) budget() budget {
 	b := budget{
 		workers: t.cores, busy: c.busy, hasSeedsLeft: c.working > 0 && (t.config.Time > 0 || !t.last.haveBegun.Load()),
 		whole: min(t.config.Time, longest/cores) * cores, elapsed: t.used() * cores, untilEnd: min(t.untilEnd(), longest/cores) * cores,
-		spent: c.spent.Time + c.reserved, repeats: c.spent.Repeats, deciding: t.config.meter.held(ForDeciding),
+		spent: c.spent.Time + c.reserved, repeats: c.spent.Repeats, deciding: t.config.Meter.held(ForDeciding),
 		seeds: c.summary.Runs, experiments: c.spent.Experiments,
 	}
 	if c.work.Err() != nil {
@@ -94,7 +94,7 @@ func (c *collector) searchRequest(at int) request {
 		r.hits = c.summary.Findings[at].Count
 	}
 	if r.run == 0 {
-		r.run = c.team.config.meter.usualRun()
+		r.run = c.team.config.Meter.usualRun()
 	}
 	if config.CountsRuns(k.Scenario) {
 		r.wanted = time.Duration(config.ShrinkRuns) * r.run

@@ -512,6 +512,9 @@ change() {
 		recorded race_campaign "$work/change" "change-$1" "$race_change_time" || failed=$?
 		publish_race "$work/change" "change-$1" "$work/report"
 	fi
+	if [ "$code" -eq 3 ] && grep -qs '^ *"search_unfinished": true' "$work/report/report.json" "$work/report/race/report.json"; then
+		say warning "This job has only a copy of the store, so no later job goes on with its search for a finding. To confirm the fix here, raise change_time and race_change_time in ci/simrun.sh. Or list the finding in known.toml until a night calls it fixed: simrun report STORE FINDING prints its entry."
+	fi
 	publish_seeds
 	[ "$failed" -eq 0 ] || code=$failed
 	return "$code"
