@@ -148,6 +148,22 @@ func (f *Finding) card(open bool) Card {
 	return c
 }
 
+// distanceToFix says what a finding that was not seen lacks to count as fixed.
+func (f *Finding) distanceToFix() string {
+	const search = "the search near its stored cases, which goes on in the next night."
+	tooFew := fmt.Sprintf("Clean runs on other builds: %s of the %s that confirm a fix.", number(f.Clean), number(f.Needed))
+	enough := fmt.Sprintf("It has enough clean runs (%s, %s needed), but ", number(f.Clean), number(f.Needed))
+	switch hasEnough := f.Clean >= f.Needed; {
+	case hasEnough && f.IsSearched:
+		return enough + "a fix also needs " + search
+	case hasEnough:
+		return enough + "a stored case showed it in its last replay."
+	case f.IsSearched:
+		return tooFew + " A fix also needs " + search
+	}
+	return tooFew
+}
+
 func (f *Finding) brief() string {
 	switch f.State {
 	case store.Fixed:
@@ -155,12 +171,7 @@ func (f *Finding) brief() string {
 	case store.Gone:
 		return line("Gone since night %s, but that proves no fix, because this changed too: %s. Last seen in night %s.", f.GoneIn.Night, some(f.Changed, 4), f.Last.Night)
 	case store.NotSeen:
-		text := line("Last seen in night %s. Clean runs on other builds: %s of the %s that confirm a fix.", f.Last.Night, number(f.Clean), number(f.Needed))
-		if f.IsSearched {
-			text += " A fix also needs the search near its stored cases, which goes on in the next night."
-		} else if f.Clean >= f.Needed {
-			text = line("Last seen in night %s. It has enough clean runs (%s, %s needed), but a stored case showed it in its last replay.", f.Last.Night, number(f.Clean), number(f.Needed))
-		}
+		text := line("Last seen in night %s.", f.Last.Night) + " " + f.distanceToFix()
 		if len(f.Lacking) > 0 {
 			text += line(" Runs of this night do not count, because they test less than those that showed it: %s.", some(f.Lacking, 4))
 		}

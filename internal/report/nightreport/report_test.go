@@ -57,6 +57,14 @@ func TestOutline(t *testing.T) {
 	}
 }
 
+func TestAFindingWithEnoughCleanRunsWaitsForItsSearch(t *testing.T) {
+	f := Finding{Clean: 43, Needed: 10, IsSearched: true}
+	const want = "It has enough clean runs (43, 10 needed), but a fix also needs the search near its stored cases, which goes on in the next night."
+	if got := f.distanceToFix(); got != want {
+		t.Error(got)
+	}
+}
+
 func TestLatestFixesComeFirst(t *testing.T) {
 	f := newFixture(t, t.TempDir())
 	for i := range 7 {
