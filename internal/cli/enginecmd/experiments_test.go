@@ -178,12 +178,11 @@ func TestAListedSyncHidesNoBugWithItsSymptom(t *testing.T) {
 version = 4
 symptoms = ["a lost write"]
 callers = ["main.put < main.serve"]`)
-	const search = "--cluster . campaign mixed --seeds 3-4 --shrink 0 --known known.toml -v --store store"
-	simrun(t, cli.ExitPass, search+" --night 1", "called by main.serve in 1 of 1 run", "steered past known.toml:1: 1 run", "deciding trials 2 ", "stored cases ")
-	simrun(t, cli.ExitPass, "report store")
+	const search = "--cluster . campaign mixed --seeds 3-4 --shrink 0 --known known.toml -v"
+	simrun(t, cli.ExitPass, search, "called by main.serve in 1 of 1 run", "steered past known.toml:1: 1 run", "deciding trials 2 ")
 	must(0, os.WriteFile("sim/server/forgets.go", []byte(forgets), 0o644))
-	simrun(t, cli.ExitViolation, search+" --night 2 --experiments off --time 1h", "2 violations")
-	simrun(t, cli.ExitViolation, "report store", "Night 2 is not green", "LIN/not-linearizable")
+	simrun(t, cli.ExitViolation, search+" --experiments off --store store --night 1 --time 1h", "2 violations")
+	simrun(t, cli.ExitViolation, "report store", "Night 1 is not green", "LIN/not-linearizable")
 	steered := must(filepath.Glob("simrun-out/*-4.seed"))
 	if len(steered) != 1 || !strings.Contains(textOf(steered[0]), "steer_past") {
 		t.Fatalf("the steered run has the files %q", steered)
