@@ -20,6 +20,7 @@ import (
 
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/crash/logs"
+	"raftsim/internal/run/variables"
 	"raftsim/sim"
 )
 
@@ -46,11 +47,11 @@ func (f *Flags) EarlyExit(pkg, lastLine string) (exit evidence.EarlyExit, isDecl
 	line := sim.Printable(strings.TrimSpace(logs.WithoutColours(lastLine)))
 	exit = evidence.EarlyExit{Package: pkg, LastLine: shortened(line, mostBytes), Text: logs.SteadyPart(line)}
 	return exit, slices.ContainsFunc(f.MaySkip, func(declared string) bool {
-		name, text, _ := strings.Cut(declared, "=")
+		name, text, _ := strings.Cut(variables.Expand(declared), "=")
 		if text == "" {
 			return name == pkg && line == ""
 		}
-		return name == pkg && strings.Contains(line, text)
+		return name == pkg && strings.Contains(variables.Expand(line), text) // the line has passed the mask
 	})
 }
 

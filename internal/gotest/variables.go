@@ -14,8 +14,16 @@ import (
 )
 
 // Variables returns those that the tests and their build need from the environment.
-func (f *Flags) Variables() []string {
-	names := variables.Names(slices.Concat(f.Env, f.Args, []string{f.Run, f.Skip, f.Tags, f.LinkerFlags})...)
+func (f *Flags) Variables() []string { return append(f.passed(), f.selectors()...) }
+
+// selectors returns the variables that only select tests and code.
+func (f *Flags) selectors() []string {
+	return variables.Names(slices.Concat([]string{f.Run, f.Skip, f.Tags}, f.MaySkip)...)
+}
+
+// passed returns the variables whose values the tests or the linker get.
+func (f *Flags) passed() []string {
+	names := variables.Names(slices.Concat(f.Env, f.Args, []string{f.LinkerFlags})...)
 	for _, variable := range f.Env {
 		if variable == variableName(variable) {
 			names = append(names, variable)
@@ -25,7 +33,7 @@ func (f *Flags) Variables() []string {
 }
 
 // Mask returns the mask for those variables.
-func (f *Flags) Mask() *variables.Mask { return variables.NewMask(f.Variables()) }
+func (f *Flags) Mask() *variables.Mask { return variables.NewMask(f.passed(), f.selectors()...) }
 
 // maskNames covers the lists of tests, because a subtest can have any name.
 func (s *System) maskNames(c *evidence.Counts) {

@@ -76,7 +76,7 @@ func (a *app) initCI(engine cifiles.Engine, job cifiles.Job) error {
 	}
 	job.Package, job.Module = target.MainPackage(), info.Main.Path
 	job.Name, job.Commit = path.Base(job.Package), revisionOf(campaign.ReadBuild())
-	job.Arguments, job.Install = a.Call().Arguments, variables.ForShell(job.Install)
+	job.Arguments, job.Paths, job.Install = a.Call().Arguments, a.Paths(), variables.ForShell(job.Install)
 	// A version looks like go1.26.8, go1.26.8-X:nodwarf5 or "devel go1.27-0a1b2c3".
 	_, job.Go, _ = strings.Cut(info.GoVersion, "go")
 	job.Go, _, _ = strings.Cut(strings.ReplaceAll(job.Go, " ", "-"), "-")

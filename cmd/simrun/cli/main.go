@@ -18,7 +18,7 @@ import (
 	"raftsim/internal/cli/exit"
 	"raftsim/internal/cli/subject"
 	"raftsim/internal/cli/target"
-	"raftsim/internal/run/variables"
+	"raftsim/internal/cli/usage"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )
@@ -72,18 +72,25 @@ func MainOf(cat *scenarios.Catalogue, o Options, args []string, stdout, stderr i
 		serve(cat)
 		return ExitPass
 	}
-	args = variables.WithPlaceholders(args)
 	command := o.Name
 	if o.Name == "" {
 		o.Name = strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe")
 		command = typed(os.Args[0], o.Name)
 	}
 	con := console.New(o.Name, stdout, stderr)
-	a := &app{con, target.New(con, cat, target.Program{Command: command, Args: args, Test: o.Test, Source: o.Source})}
+	defer con.Flush()
+	a := &app{con, target.New(con, cat, target.Program{Command: command, Test: o.Test, Source: o.Source})}
 	defer a.Bundle().Close()
 	root := newRoot(a)
+	named, _, _ := root.Find(args)
+	carried, err := usage.TakeVariables(named, args, con.Paths())
+	if err != nil {
+		return a.Fail(err)
+	}
+	args = carried.Args
+	a.SetArgs(args)
 	root.SetArgs(args)
-	if named, _, _ := root.Find(args); takesStore(named) {
+	if takesStore(named) {
 		noteAttempt(args)
 	}
 	cmd, err := root.ExecuteC()
@@ -91,6 +98,7 @@ func MainOf(cat *scenarios.Catalogue, o Options, args []string, stdout, stderr i
 		noteAttempt(args)
 	}
 	if err != nil {
+		err = carried.Errors.Error(err)
 		a.SetCode(a.Fail(err))
 		a.noteUnstarted(cmd, err)
 	}

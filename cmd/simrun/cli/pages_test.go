@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/bundle"
 	"raftsim/internal/cli/subject"
+	"raftsim/internal/run/variables"
 	"raftsim/scenarios"
 )
 
@@ -19,9 +20,10 @@ type outsideSource struct {
 	cat *scenarios.Catalogue
 }
 
-func (outsideSource) Extend(*cobra.Command, *bundle.Flag, func(subject.Campaign) error) {}
-func (outsideSource) Help(*cobra.Command) subject.Help                                  { return subject.Help{} }
-func (outsideSource) Finish(*cobra.Command) error                                       { return nil }
+func (outsideSource) Extend(*cobra.Command, *bundle.Flag, *variables.Paths, func(subject.Campaign) error) {
+}
+func (outsideSource) Help(*cobra.Command) subject.Help { return subject.Help{} }
+func (outsideSource) Finish(*cobra.Command) error      { return nil }
 
 func (s outsideSource) Open(subject.Request) (*subject.Subject, error) {
 	return &subject.Subject{Catalogue: s.cat}, nil

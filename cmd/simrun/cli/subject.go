@@ -19,7 +19,7 @@ func (a *app) extend(root *cobra.Command, runCampaign func(subject.Campaign) err
 		return
 	}
 	root.Annotations = map[string]string{subject.Program: a.Program()}
-	a.Source().Extend(root, a.Bundle(), runCampaign)
+	a.Source().Extend(root, a.Bundle(), a.Paths(), runCampaign)
 	for _, cmd := range root.Commands() {
 		if slices.Contains([]string{help.GroupSearch, help.GroupSeedFile}, cmd.GroupID) || cmd.Name() == "init" {
 			continue

@@ -49,7 +49,7 @@ func (a *app) noteUnstarted(cmd *cobra.Command, failed error) {
 	if !hasStore || !isOfSubject {
 		return
 	}
-	problem := fmt.Sprintf("it could not start: %.300s", strings.Join(strings.Fields(failed.Error()), " "))
+	problem := fmt.Sprintf("it could not start: %.300s", strings.Join(strings.Fields(a.Paths().Text(failed.Error())), " "))
 	if err := night.NoteUnstarted(dir.Value.String(), name.Value.String(), cmd.Flags().Changed("shard"), time.Now(), a.Code(), problem); err != nil {
 		a.Complain(err)
 	}

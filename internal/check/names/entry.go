@@ -45,9 +45,13 @@ func (e Entry) Covers(v checker.Violation) bool {
 	switch {
 	case e.IsNarrow():
 		hasChecksums := e.Checksums == "" || JoinChecksums(e.Checksums, v.MissingSync.Callers) == e.Checksums
-		isNamed := e.Finding == Listed(inVersion(v, max(e.Version, FirstInEntries)))
-		if older := In(v, Commit2ea5a254); older != "" && v.MissingSync.Identity == "" {
+		isNamed := means(e.Finding, Listed(inVersion(v, max(e.Version, FirstInEntries))))
+		switch older := In(v, Commit2ea5a254); {
+		case older == "":
+		case v.MissingSync.Identity == "":
 			isNamed = isNamed || e.Finding == older
+		case slices.Contains(e.Symptoms, older):
+			v.MissingSync.Symptom = older
 		}
 		if e.Callers != nil && v.Callers != "" { // they say more than the name, in which a wrapper can show
 			isNamed = withoutFunctions(e.Finding) == withoutFunctions(Listed(Of(v)))
@@ -76,7 +80,7 @@ func withoutFunctions(name string) string {
 }
 
 func (e Entry) hasName(name string) bool {
-	return IsAbout(e.Rule, ruleOf(name)) && (e.Finding == "" || e.Finding == Listed(name))
+	return IsAbout(e.Rule, ruleOf(name)) && (e.Finding == "" || means(e.Finding, Listed(name)))
 }
 
 // JoinChecksums returns the union of lists like checker.MissingSync.Callers.

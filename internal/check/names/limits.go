@@ -35,12 +35,17 @@ func (l Limits) With(other Limits) Limits {
 // beyond returns the part of what was seen that the limits do not cover. The program also has the other paths.
 func (l Limits) beyond(seen Limits, otherPaths []string) (news Limits) {
 	if l.Symptoms != nil {
-		news.Symptoms = without(seen.Symptoms, l.Symptoms)
+		news.Symptoms = slices.DeleteFunc(slices.Clone(seen.Symptoms), l.HasSymptom)
 	}
 	if l.Callers != nil {
 		news.Callers = newCallers(l.Callers, seen.Callers, otherPaths)
 	}
 	return news
+}
+
+// HasSymptom reports whether the limits list a result of Symptom.
+func (l Limits) HasSymptom(symptom string) bool {
+	return slices.ContainsFunc(l.Symptoms, func(listed string) bool { return means(listed, symptom) })
 }
 
 func (l Limits) isEmpty() bool { return len(l.Symptoms)+len(l.Callers) == 0 }

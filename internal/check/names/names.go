@@ -84,6 +84,11 @@ func AddOlder(v *checker.Violation, olderMark string) {
 	}
 }
 
+// means reports whether a stored name is one of today, in either wording of encoding/json/v2.
+func means(stored, today string) bool {
+	return stored == today || panicstack.IsOtherWording(stored, today)
+}
+
 // Symptoms returns the identity of a violation, its bare one, and those that releases gave it.
 func Symptoms(v checker.Violation) []string {
 	all := []string{v.Identity(), v.Bare}
@@ -95,7 +100,7 @@ func Symptoms(v checker.Violation) []string {
 
 // Has reports whether a name from a seed file or a store means a violation.
 func Has(v checker.Violation, name string) bool {
-	return v.HasIdentity(name) || checker.WithoutClock(sim.Printable(v.Identity())) == checker.WithoutClock(name)
+	return v.HasIdentity(name) || means(checker.WithoutClock(name), checker.WithoutClock(sim.Printable(v.Identity())))
 }
 
 // Breaks reports whether the rule in a seed file means a violation.

@@ -107,3 +107,32 @@ func TestTheNamesOfTheLastReleaseStillMatch(t *testing.T) {
 		}
 	}
 }
+
+func TestOlderNamesStillMatchAsSymptoms(t *testing.T) {
+	const crash, sync = "CRASH/program-ended: ", RuleMissingSync + ": the write in main.save"
+	for _, c := range []struct{ mark, olderMark, bare, listed string }{
+		{mark: "the index is damaged", olderMark: "goroutine running", listed: "goroutine running"},
+		{mark: "json cannot unmarshal", listed: "json unable to unmarshal"},
+		{mark: "FILE, after a power loss tore a file", bare: "state json cannot unmarshal", listed: "state json unable to unmarshal"},
+		{mark: "json cannot unmarshal a long text... 0123abcd, in main", listed: "json unable to unmarshal a long t... 4567ef01, in main"},
+		{mark: "json cannot unmarshal JSON boolean into Go int", listed: "json unable to unmarshal JSON boolean into Go"},
+	} {
+		crashWith := func(mark, olderMark, bare string) checker.Violation {
+			v := checker.Violation{Property: checker.Crash, Rule: "program-ended", Mark: mark, Bare: prefixed(crash, bare)}
+			if olderMark != "" {
+				AddOlder(&v, olderMark)
+			}
+			v.MissingSync = checker.MissingSync{Identity: sync, Symptom: Symptom(v)}
+			return v
+		}
+		entry := Entry{Rule: RuleMissingSync, Finding: sync, Version: Version, Symptoms: []string{crash + c.listed}}
+		if !entry.Covers(crashWith(c.mark, c.olderMark, c.bare)) {
+			t.Errorf("the symptom %q does not cover %q", c.listed, c.mark)
+		}
+		for _, other := range []string{"json cannot marshal", "json cannot unmarshal arrays"} {
+			if entry.Covers(crashWith(other, "", "")) {
+				t.Errorf("the symptom %q covers %q", c.listed, other)
+			}
+		}
+	}
+}

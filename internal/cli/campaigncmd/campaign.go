@@ -333,7 +333,7 @@ func (a *app) checkCampaign(names []string, f *campaignFlags) (err error) {
 			return a.WithUnused(fmt.Errorf("--stop-at: %w", err))
 		}
 	}
-	known := new(campaign.Known)
+	known := &campaign.Known{Paths: a.Paths()}
 	for _, rule := range rules(f.ignore) {
 		err := campaign.CheckRule(a.Catalogue(), rule)
 		if err == nil {

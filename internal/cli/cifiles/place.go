@@ -24,6 +24,7 @@ type Program struct {
 	Go      string // the version, like 1.26.8
 	// Each command needs these arguments.
 	Arguments []string
+	Paths     *variables.Paths // of those
 	// Source is the URL of a git repository of raftsim. If it is set, the jobs build Package there, at
 	// Commit or else at the default branch.
 	Source, Commit string
@@ -153,7 +154,7 @@ func (p *place) findCall(program Program) error {
 		}
 		words = append(words, argument)
 	}
-	p.call = strings.Join(words, " ")
+	p.call = program.Paths.Text(strings.Join(words, " "))
 	return nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/cli/layout"
 	"raftsim/internal/cli/subject"
 	"raftsim/internal/report/status"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
@@ -26,11 +27,36 @@ type Console struct {
 	format         string
 	code           int
 	verbose, quiet bool // of the commands that have these flags
+	paths          *variables.Paths
+	streams        []*variables.Stream
 }
 
 // New returns a console for text. Errors begin with the name of the program.
 func New(name string, stdout, stderr io.Writer) *Console {
-	return &Console{name: name, out: stdout, err: stderr, colours: colourful(stdout), format: Text}
+	c := &Console{name: name, colours: colourful(stdout), format: Text, paths: new(variables.Paths)}
+	c.out = c.withoutValues(stdout)
+	c.err = c.withoutValues(stderr)
+	return c
+}
+
+// withoutValues keeps the values of Paths out of a stream that may lead to a file.
+func (c *Console) withoutValues(w io.Writer) io.Writer {
+	if Terminal(w) != nil {
+		return w
+	}
+	stream := c.paths.Stream(w)
+	c.streams = append(c.streams, stream)
+	return stream
+}
+
+// Paths has the variables that the paths of the command have carried.
+func (c *Console) Paths() *variables.Paths { return c.paths }
+
+// Flush ends the output.
+func (c *Console) Flush() {
+	for _, stream := range c.streams {
+		_ = stream.Flush() // each result ends its last line, so an earlier write has told of an error
+	}
 }
 
 // Into returns a copy whose results go to w, without colours.

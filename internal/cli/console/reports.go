@@ -15,7 +15,7 @@ func (c *Console) WriteReport(command string, r *document.Report) error {
 		if err := r.WriteGitHub(c.out); err != nil {
 			return exit.Unwritten(err)
 		}
-		return c.After(r.AppendJobSummary(c.name))
+		return c.After(r.AppendJobSummary(c.name, c.paths))
 	case JUnit:
 		return exit.Unwritten(r.WriteJUnit(c.out, c.name))
 	}

@@ -32,7 +32,7 @@ func TestGitHubEscapesText(t *testing.T) {
 	}
 	t.Setenv("GITHUB_STEP_SUMMARY", summary)
 	var out bytes.Buffer
-	if err := errors.Join(nastyReport().WriteGitHub(&out), nastyReport().AppendJobSummary("simrun")); err != nil {
+	if err := errors.Join(nastyReport().WriteGitHub(&out), nastyReport().AppendJobSummary("simrun", nil)); err != nil {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSuffix(out.String(), "\n"), "\n")

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/cli/exit"
 	"raftsim/internal/cli/layout"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/tools/campaign"
 	"raftsim/sim"
 )
@@ -73,7 +74,7 @@ func (r *Report) WriteGitHub(w io.Writer) error {
 }
 
 // AppendJobSummary adds the report to the summary of the job, if GitHub has named a file for it.
-func (r *Report) AppendJobSummary(program string) error {
+func (r *Report) AppendJobSummary(program string, paths *variables.Paths) error {
 	path := os.Getenv("GITHUB_STEP_SUMMARY")
 	if path == "" {
 		return nil
@@ -84,7 +85,7 @@ func (r *Report) AppendJobSummary(program string) error {
 	}
 	file, err := os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
 	if err == nil {
-		_, err = io.WriteString(file, summary)
+		_, err = io.WriteString(file, paths.Text(summary))
 		err = cmp.Or(err, file.Close())
 	}
 	if err != nil {

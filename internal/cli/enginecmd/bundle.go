@@ -103,7 +103,7 @@ func (s *source) openBundled(r subject.Request, b *bundle.Bundle) (*subject.Subj
 	} else if s.debug.place != "" {
 		return nil, bundle.ErrDebug
 	}
-	m, err := readRemembered(r)
+	m, err := s.readRemembered(r)
 	if err != nil {
 		return nil, err
 	}

@@ -22,6 +22,7 @@ import (
 // openedCluster is a cluster.toml with the flags of a command and of a seed file.
 type openedCluster struct {
 	path       string // as the user has named it
+	shownPath  string // of the file, for reports
 	file       *clusterfile.File
 	serverArgs []string // of --server-arg, or of the seed file
 	asked      []string // the flags that made the system, before Compile settled their versions
@@ -77,6 +78,10 @@ func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	c.file.Paths, c.shownPath = s.paths, s.paths.Path(c.file.Path)
+	if s.bundled != nil {
+		c.shownPath = cmp.Or(s.bundled.ShownPath, c.shownPath)
 	}
 	from := programs.FlagServerArg
 	if s.serverArgs == nil {
@@ -162,9 +167,9 @@ func (s *source) prepareBuild(cmd *cobra.Command, c *openedCluster) {
 }
 
 func (c *openedCluster) name() string {
-	name := "the servers of " + c.file.Path
+	name := "the servers of " + c.shownPath
 	if flags := c.flags(); len(flags) > 0 {
-		name += " with " + strings.Join(flags, " ")
+		name += " with " + c.file.Paths.Text(strings.Join(flags, " "))
 	}
 	return name
 }
@@ -232,7 +237,7 @@ func (c *openedCluster) goScenarios(folder string) (expression, importPath strin
 	if err == nil {
 		file, err = filepath.Rel(folder, file)
 	}
-	expression = fmt.Sprintf("servers.Scenarios(t.Context(), %q", filepath.ToSlash(file))
+	expression = fmt.Sprintf("servers.Scenarios(t.Context(), %q", filepath.ToSlash(c.file.Paths.Path(file)))
 	for _, flag := range c.system.Flags() {
 		expression += ", " + strconv.Quote(flag)
 	}

@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/bundle"
 	"raftsim/internal/cli/subject"
 	"raftsim/internal/gotest"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/programs"
@@ -45,6 +46,7 @@ type source struct {
 	opened   []*openedCluster
 	compiled []*cluster.System
 	tests    map[string]*gotest.System // compiled for seed files, by their flags
+	paths    *variables.Paths          // of the command; it also gets those that seed files remember
 
 	bundle      *bundle.Flag
 	bundled     *programs.Bundled // nil unless the command tests the servers of a bundle
@@ -62,8 +64,8 @@ Real servers are your own programs. They run on a simulated Linux, without chang
 languages on amd64. To begin, run init cluster. It writes a cluster.toml, and --cluster makes a command test its servers. Their seed files need no flag. Without --cluster or such a file, a command tests the built-in Raft.`
 
 // Extend implements subject.Source.
-func (s *source) Extend(root *cobra.Command, given *bundle.Flag, run func(subject.Campaign) error) {
-	s.bundle = given
+func (s *source) Extend(root *cobra.Command, given *bundle.Flag, paths *variables.Paths, run func(subject.Campaign) error) {
+	s.bundle, s.paths = given, paths
 	root.Long += serversHelp
 	s.flags.add(root)
 	root.AddCommand(newTest(root, s, run))
@@ -89,7 +91,7 @@ func (s *source) Open(r subject.Request) (*subject.Subject, error) {
 	} else if b != nil {
 		return s.openBundled(r, b)
 	}
-	remembered, err := readRemembered(r)
+	remembered, err := s.readRemembered(r)
 	if err != nil {
 		return nil, err
 	}

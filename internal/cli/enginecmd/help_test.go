@@ -17,6 +17,7 @@ import (
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/bundle"
 	"raftsim/internal/cli/subject"
+	"raftsim/internal/run/variables"
 	"raftsim/scenarios"
 )
 
@@ -55,8 +56,8 @@ type changedSource struct {
 	opened *bundle.Flag
 }
 
-func (s changedSource) Extend(root *cobra.Command, given *bundle.Flag, run func(subject.Campaign) error) {
-	s.Source.Extend(root, given, run)
+func (s changedSource) Extend(root *cobra.Command, given *bundle.Flag, paths *variables.Paths, run func(subject.Campaign) error) {
+	s.Source.Extend(root, given, paths, run)
 	if s.opened != nil {
 		*given = *s.opened
 	}

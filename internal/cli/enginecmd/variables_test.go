@@ -31,6 +31,10 @@ func TestLicensed(t *testing.T) {
 	}
 	t.Run(licence, func(*testing.T) {})
 	t.Run("skips "+licence, func(t *testing.T) { t.Skip("no") })
+	for _, word := range flag.Args() {
+		t.Run(word, func(t *testing.T) { t.Skip(word) })
+		os.WriteFile("/data/"+word, nil, 0o644)
+	}
 	os.WriteFile("/data/"+licence, []byte(*token), 0o644)
 	if len(licence) == 11 && os.Getenv("MODE") == "typed" {
 		t.Errorf("it has %s and %q", licence, *token)
@@ -41,12 +45,15 @@ func TestLicensed(t *testing.T) {
 // awkwardSecret needs an escape in each format. Each spelling still has its middle.
 const awkwardSecret, middleOfSecret = `/a"<b>&'\zqxjvkwy+é$`, "zqxjvkwy"
 
+// clusterFolder is the value of a variable. The test has chosen that name, so only the contents of files must lack it.
+const clusterFolder = "made-up-folder"
+
 // scanFiles fails if a file below the current folder has one of some texts, in its name or its content.
 func scanFiles(t *testing.T, printed string, texts ...string) {
 	t.Helper()
 	must(0, os.WriteFile("printed.txt", []byte(printed), 0o644))
 	must(0, filepath.WalkDir(".", func(name string, entry fs.DirEntry, err error) error {
-		content := name
+		content := strings.TrimPrefix(name, clusterFolder)
 		if err == nil && entry.Type().IsRegular() {
 			content += unpacked(textOf(name))
 		}
@@ -95,14 +102,16 @@ func TestValuesOfTheEnvironmentStayOutOfFilesAndCommands(t *testing.T) {
 func valuesStayOutOfTheFilesOfTests(t *testing.T) {
 	enterModule(t, map[string]string{"a_test.go": licensedTest})
 	t.Setenv("CONSISTENCY", "linearizable")
+	t.Setenv("DB", "customers")
+	t.Setenv("UNCARRIED", "TestLicensed")
 	const secret = "made-up-key"
 	t.Setenv("LICENSE", secret)
 	var printed string
 	for _, flags := range []string{"LICENSE --store store", "LICENSE -json", "LICENSE --format junit", "LICENSE=" + secret + " --format json"} {
-		printed += simrun(t, cli.ExitViolation, "test -count 2 -v --skip=x"+secret+" --env MODE=typed --env "+flags+" --env READS=linearizable -args -token="+awkwardSecret)
+		printed += simrun(t, cli.ExitViolation, "test -count 2 -v --skip=x"+secret+" --env MODE=typed --env "+flags+" --env READS=linearizable --run TestLicensed -args -token="+awkwardSecret+" customers")
 	}
-	file := must(filepath.Glob("simrun-out/*.seed"))[0]
-	if text := textOf(file); !strings.Contains(text, "it has ${env:LICENSE} and") || strings.Contains(text, "CONSISTENCY") {
+	const file = "simrun-out/mine-TEST-failed-1.seed"
+	if text := textOf(file); !strings.Contains(text, "it has ${env:LICENSE} and") || strings.Contains(text, "UNCARRIED") {
 		t.Errorf("wrong placeholders:\n%s", text)
 	}
 	t.Setenv("PART", secret[:10])
@@ -114,7 +123,7 @@ func valuesStayOutOfTheFilesOfTests(t *testing.T) {
 	for _, command := range []string{"explain", "shrink --time 0", "view --out page.html", "export --record -o a.record", "export --folder report"} {
 		printed += simrun(t, cli.ExitPass, command+" "+file)
 	}
-	scanFiles(t, printed, secret[:10], middleOfSecret)
+	scanFiles(t, printed, secret[:10], middleOfSecret, "customers")
 
 	lacksVariable(t, "replay "+file, file+":", "LICENSE")
 	t.Setenv("LICENSE", "another-key")
@@ -130,21 +139,26 @@ const talkativeStart = `licence, zone := flag.String("licence", "", ""), flag.St
 	log.Print(told)
 	check(os.WriteFile("/data/server.log", []byte("00:00:00 "+told+"\n"), 0o644))
 	check(os.WriteFile("/data/"+*zone, nil, 0o644))
-	if len(*licence) == 22 && len(*zone) == 13 && len(os.Getenv("PIN")) == 12 {
+	if socket, err := net.Listen("unix", "/data/"+*zone+".sock"); err == nil {
+		_, _ = net.Dial("unix", socket.Addr().String())
+	}
+	_, _ = net.Dial("tcp", *zone+":80")
+	if len(*licence) == 22 && len(*zone) == 9 && len(os.Getenv("PIN")) == 12 {
 		time.AfterFunc(50*time.Millisecond, func() { panic("expired: " + *licence + " " + os.Getenv("PIN")) })
 	}`
 
 func valuesStayOutOfTheFilesOfServers(t *testing.T) {
 	t.Chdir(t.TempDir())
 	t.Setenv("PIN", "made-up-4711")
-	t.Setenv("ZONE", "made-up-north")
-	simrun(t, cli.ExitPass, "init cluster .")
-	edit("sim/server/main.go", "flag.Parse()", talkativeStart)
-	edit("sim/server/main.go", `"sync"`, `"sync"; "time"`)
-	edit("cluster.toml", `# env = { LOG_LEVEL = "info" }`, `env = { PIN = "${env:PIN}" }`)
-	edit("cluster.toml", `"-data=/data"`, `"-data=/data", "-zone=${setting zone}"`)
-	edit("cluster.toml", "[settings]", "[settings]\nzone = { values = ['a'] }")
-	flags := "--cluster . --server-arg=-licence=$" + awkwardSecret + " --setting zone=made-up-north "
+	t.Setenv("ZONE", "customers")
+	t.Setenv("FOLDER", clusterFolder)
+	simrun(t, cli.ExitPass, "init cluster "+clusterFolder)
+	edit(clusterFolder+"/sim/server/main.go", "flag.Parse()", talkativeStart)
+	edit(clusterFolder+"/sim/server/main.go", `"sync"`, `"sync"; "time"`)
+	edit(clusterFolder+"/cluster.toml", `# env = { LOG_LEVEL = "info" }`, `env = { PIN = "${env:PIN}" }`)
+	edit(clusterFolder+"/cluster.toml", `"-data=/data"`, `"-data=/data", "-zone=${setting zone}"`)
+	edit(clusterFolder+"/cluster.toml", "[settings]", "[settings]\nzone = { values = ['a'] }")
+	flags := "--cluster " + clusterFolder + " --server-arg=-licence=$" + awkwardSecret + " --setting zone=customers "
 	printed := simrun(t, cli.ExitViolation, flags+"run calm --seed 1 --save one.seed --format junit", "expired: $${env:OTHER} ${env:PIN}")
 	printed += simrun(t, cli.ExitViolation, flags+"campaign calm --seeds 1 --workers 1 --shrink 0 --experiments off --out cases --store store --format json")
 	printed += simrun(t, cli.ExitViolation, "replay one.seed", "this is the same run")
@@ -154,13 +168,15 @@ func valuesStayOutOfTheFilesOfServers(t *testing.T) {
 	for _, command := range []string{"explain", "view --out page.html", "export --record -o a.record", "export --go -o one_test.go", "export --folder report"} {
 		printed += simrun(t, cli.ExitPass, command+" one.seed")
 	}
-	scanFiles(t, printed, "made-up", middleOfSecret, hex.EncodeToString([]byte(middleOfSecret)))
+	scanFiles(t, printed, "made-up", "customers", middleOfSecret, hex.EncodeToString([]byte(middleOfSecret)))
 
 	t.Setenv("ZONE", "made-up-elsewhere")
 	simrun(t, cli.ExitInconclusive, "replay --search 1 one.seed", "cannot tell", "have not changed")
 	lacksVariable(t, "replay one.seed", "one.seed:", "OTHER")
-	lacksVariable(t, "--cluster . run calm", "cluster.toml:12:", "PIN")
-	simrun(t, cli.ExitPass, "--cluster . list")
+	lacksVariable(t, "--cluster "+clusterFolder+" run calm", "cluster.toml:12:", "PIN")
+	simrun(t, cli.ExitPass, "--cluster "+clusterFolder+" list")
+	must(0, os.Unsetenv("FOLDER"))
+	simrun(t, cli.ExitUsage, "replay one.seed", "${FOLDER}/cluster.toml", "--cluster")
 }
 
 func TestErrorsOfBuildsLackTheCredentialsOfAProxy(t *testing.T) {

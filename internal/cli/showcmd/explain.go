@@ -25,6 +25,7 @@ import (
 	"raftsim/internal/past/webassembly"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/recordfile"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/tools/campaign"
 	"raftsim/internal/tools/explain"
 	"raftsim/scenarios"
@@ -133,6 +134,7 @@ func (a *app) explainFile(path string, all bool, follow []string, hang time.Dura
 	if err != nil {
 		return err
 	}
+	follow = asInRecord(follow, run.Record)
 	e, err := explain.Following(run.Record, run.signature, follow)
 	if errors.Is(err, explain.ErrPasses) && run.signature != "" { // another rule may be broken now
 		if e, err = explain.Following(run.Record, "", follow); err == nil {
@@ -237,4 +239,18 @@ func atCommit(o origin.Origin) string {
 		text += " with the same uncommitted changes"
 	}
 	return text
+}
+
+// asInRecord gives each word the values of its variables, if the record shows those anyway. A variable that the run has got
+// stands there as its placeholder.
+func asInRecord(words []string, r *record.Record) (all []string) {
+	for _, word := range words {
+		whole := variables.Expand(word)
+		hasIt := func(e record.Event) bool { return strings.Contains(strings.ToLower(e.Text), strings.ToLower(whole)) }
+		if whole != "" && slices.ContainsFunc(r.Events, hasIt) {
+			word = whole
+		}
+		all = append(all, word)
+	}
+	return all
 }

@@ -135,7 +135,7 @@ func (a *app) reportStores(dirs []string, f *reportFlags) error {
 	if err := toFile.writeNight(m, o, true); err != nil {
 		return err
 	}
-	if err := campaign.WriteFile(f.out, text.Bytes(), true); err != nil {
+	if err := campaign.WriteFile(f.out, []byte(a.Paths().Text(text.String())), true); err != nil {
 		return exit.Unwritten(err)
 	}
 	_, err = fmt.Fprintf(a.Out(), "%s: %s\n", f.out, document.WithoutCommands(o.Headline()))

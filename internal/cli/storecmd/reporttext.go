@@ -30,10 +30,10 @@ func (a *app) writeNightText(m *nightreport.Report, o *nightreport.Outline) erro
 		a.writeLists(w, o.Lists)
 	} else {
 		a.writeWarnings(w, o.Lists)
-		s.Next = a.Again([]string{"out"}, "-v")
+		s.Next = a.Again(notRepeated, "-v")
 	}
 	if len(m.Causes) > 0 {
-		s.Next = a.Again([]string{"out"}, campaign.Quoted(sim.Printable(m.Causes[0].Findings[0])))
+		s.Next = a.Again(notRepeated, campaign.Quoted(sim.Printable(m.Causes[0].Findings[0])))
 	}
 	s.Next = a.Folded(s.Next)
 	if w.Len() > 0 {
@@ -149,3 +149,6 @@ func writeExplanations(w io.Writer, groups []nightreport.Group) {
 		}
 	}
 }
+
+// notRepeated has the flags that the next command of a report leaves out. A report makes no run that could wait for a debugger.
+var notRepeated = []string{"out", "debug"}

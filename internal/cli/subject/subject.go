@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/report/summary"
 	"raftsim/internal/run/further"
 	"raftsim/internal/run/redact"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
@@ -25,7 +26,8 @@ import (
 // Source selects what a command tests.
 type Source interface {
 	// Extend adds flags and commands. The flags are persistent flags of root. The commands may call run, which reports a campaign.
-	Extend(root *cobra.Command, given *bundle.Flag, run func(Campaign) error)
+	// paths gets the variables of the command line before Open.
+	Extend(root *cobra.Command, given *bundle.Flag, paths *variables.Paths, run func(Campaign) error)
 	// Pack builds what the command bundle names, and adds it.
 	Pack(*cobra.Command, *bundle.Writer) error
 	// Help returns what it adds to the help of a command.

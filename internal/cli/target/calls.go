@@ -52,6 +52,7 @@ func shellCall(extra subject.Call, command string) string {
 // Hints says how to go on with a case of a scenario.
 func (t *Target) Hints(scenario string) campaign.Hints {
 	h := campaign.HintsFor(t.cat, scenario, cmp.Or(t.command, t.console.Name()), t.test)
+	h.Paths = t.console.Paths()
 	if t.NeedsCall() {
 		h.Call = t.call
 	}
@@ -133,5 +134,6 @@ func (t *Target) PortableHints(string) campaign.Hints {
 			call.Arguments[i] = "./" + filepath.ToSlash(rel)
 		}
 	}
-	return campaign.Hints{Program: program, Call: shellCall(call, program)}
+	paths := t.console.Paths()
+	return campaign.Hints{Program: program, Call: paths.Text(shellCall(call, program)), Paths: paths}
 }

@@ -21,7 +21,7 @@ func (t *Target) Open(r subject.Request) error {
 	if t.NeedsCall() {
 		t.cat = s.Catalogue
 	}
-	t.call = shellCall(s.Call, cmp.Or(t.command, t.console.Name()))
+	t.call = t.console.Paths().Text(shellCall(s.Call, cmp.Or(t.command, t.console.Name())))
 	return nil
 }
 

@@ -17,7 +17,6 @@ import (
 // Program says how the program was started. The zero value stands for a program without a command line.
 type Program struct {
 	Command string // to paste; "" for the name of the program
-	Args    []string
 	// These are as in cli.Options.
 	Test   string
 	Source subject.Source
@@ -42,13 +41,16 @@ type Target struct {
 
 // New returns a target that tests the scenarios of cat, until Open selects others.
 func New(con *console.Console, cat *scenarios.Catalogue, p Program) *Target {
-	t := &Target{console: con, own: cat, cat: cat, source: p.Source, command: p.Command, test: p.Test, args: p.Args}
+	t := &Target{console: con, own: cat, cat: cat, source: p.Source, command: p.Command, test: p.Test}
 	if p.Source != nil {
 		t.openSubject = p.Source.Open
 	}
 	t.call = shellCall(subject.Call{}, cmp.Or(t.command, con.Name()))
 	return t
 }
+
+// SetArgs names the arguments of the command line.
+func (t *Target) SetArgs(args []string) { t.args = args }
 
 // Begin names the command that was typed, after its flags are parsed.
 func (t *Target) Begin(cmd *cobra.Command) { t.cmd, t.flags = cmd, cmd.Flags() }

@@ -17,7 +17,7 @@ const (
 // Tested says what the runs of these scenarios test, for reports.
 func (t *Target) Tested(names ...string) string {
 	if t.subject.Name != "" {
-		return sim.Printable(t.subject.Name)
+		return sim.Printable(t.console.Paths().Text(t.subject.Name))
 	}
 	var systems []string
 	for _, name := range names {

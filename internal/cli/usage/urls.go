@@ -17,8 +17,7 @@ var urlScheme = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+._-]+://`)
 // RefuseURLs refuses a URL in place of a file or folder. It would become a local folder, and vanish with its worker.
 func RefuseURLs(cmd *cobra.Command, args []string) (err error) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		what, _ := pflag.UnquoteUsage(f)
-		if f.Name == "out" || slices.Contains([]string{"file", "folder", "dir"}, strings.ToLower(what)) {
+		if isPath(f) {
 			err = cmp.Or(err, refuseURL("--"+f.Name, f.Value.String()))
 		}
 	})
@@ -29,6 +28,12 @@ func RefuseURLs(cmd *cobra.Command, args []string) (err error) {
 		err = cmp.Or(err, refuseURL(cmd.Name(), arg))
 	}
 	return err
+}
+
+// isPath reports whether the help of a flag calls its value a file or a folder.
+func isPath(f *pflag.Flag) bool {
+	what, _ := pflag.UnquoteUsage(f)
+	return f.Name == "out" || slices.Contains([]string{"file", "folder", "dir"}, strings.ToLower(what))
 }
 
 // refuseURL prints only the scheme, because the rest can have a password.

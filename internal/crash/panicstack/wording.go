@@ -13,3 +13,19 @@ func OneWording(message string) string {
 func OtherWording(mark string) string {
 	return strings.ReplaceAll(mark, "json cannot ", "json unable to ")
 }
+
+// IsOtherWording reports whether a stored name is one of today with the words of the second choice. Those are longer, so a long
+// mark has been cut earlier, and a whole Gist lacks its last word.
+func IsOtherWording(stored, today string) bool {
+	if !strings.Contains(stored, "json unable") {
+		return false
+	}
+	isWholeGist := len(strings.Fields(stored[strings.LastIndex(stored, ": ")+1:])) == gistWords
+	stored = strings.NewReplacer("json unable to", "json cannot", "json unable", "json cannot").Replace(stored)
+	if start, rest, isCut := strings.Cut(stored, "... "); isCut {
+		afterChecksum := strings.TrimLeft(rest, "0123456789abcdef")
+		return strings.HasPrefix(today, start) && strings.HasSuffix(today, afterChecksum)
+	}
+	lastWord, hasStart := strings.CutPrefix(today, stored+" ")
+	return stored == today || isWholeGist && hasStart && !strings.Contains(lastWord, " ")
+}

@@ -182,7 +182,7 @@ var table = []room{
 	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker", "internal/check/txn", "internal/run/savedtext"}},
 	{name: "internal/tools/campaign", floor: 6, below: 6, imports: []string{"internal/tools/shrink", "internal/run/further", "internal/run/abandon", "internal/run/recordfile", "internal/store/plaindata", "internal/past/oldnames"}},
 	{name: "internal/report/nightreport", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/shrink"}},
-	{name: "internal/cli/subject", floor: 6, imports: []string{"sim", "internal/bundle", "internal/check/evidence", "internal/report/status", "internal/report/summary", "internal/run/further", "internal/run/redact", "scenarios", "internal/tools/campaign", "scenarios/record"}},
+	{name: "internal/cli/subject", floor: 6, imports: []string{"sim", "internal/bundle", "internal/check/evidence", "internal/report/status", "internal/report/summary", "internal/run/further", "internal/run/redact", "internal/run/variables", "scenarios", "internal/tools/campaign", "scenarios/record"}},
 	{name: "internal/run/recordfile internal/tools/measure internal/tools/shrink internal/tools/likelihood", floor: 6, below: 6},
 	{name: "internal/cli/cifiles", floor: 6, imports: []string{"internal/run/variables", "internal/cli/subject", "internal/tools/campaign"}},
 	{name: "internal/store", floor: 6, imports: []string{"internal/run/seedflags", "internal/check/evidence", "internal/check/fisher", "internal/check/names", "internal/crash/fingerprint", "internal/past/oldnames", "internal/past/webassembly"}},
@@ -290,7 +290,7 @@ var table = []room{
 	{name: "cmd/simrun/cli", floor: 12, below: 12},
 	{name: "cmd/simrun", floor: 12, below: 7, imports: []string{"cmd/simrun/cli", "internal/cli/enginecmd"}},
 	{name: "internal/cli/enginecmd internal/dev/knownbugs", floor: 12, below: 7, imports: []string{"cmd/simrun/cli"}},
-	{name: "scenarios/servers", floor: 12, imports: []string{"scenarios", "internal/run/testcache", "internal/run/variables", "internal/servers/cluster", "internal/servers/programs"}},
+	{name: "scenarios/servers", floor: 12, imports: []string{"scenarios", "internal/run/testcache", "internal/run/variables", "internal/servers/cluster", "internal/servers/clusterfile", "internal/servers/programs"}},
 	// The example of docs/raft/your-own-raft.md is copied out of this module.
 	{name: "scenarios/naive", floor: 12, imports: []string{"raft", "raft/server", "scenarios", "cmd/simrun/cli"}},
 

@@ -20,10 +20,17 @@ func (p *Process) HasForked() bool { return p.first().forked != nil }
 func (p *Process) IsChild() bool { return p != p.first() }
 
 // Program returns the name of the program or script, without its folder.
-func (p *Process) Program() string { return p.name() }
+func (p *Process) Program() string { return p.shown(p.name()) }
+
+func (p *Process) shown(text string) string {
+	if p.config.Shown == nil {
+		return text
+	}
+	return p.config.Shown(text)
+}
 
 // Name returns a text like "postgres[104]".
-func (p *Process) Name() string { return fmt.Sprintf("%s[%d]", p.name(), p.pid()) }
+func (p *Process) Name() string { return fmt.Sprintf("%s[%d]", p.Program(), p.pid()) }
 
 // Title returns the text that a living process has written over its arguments, as ps shows it, or "". It is only for people: the
 // real kernel may keep it from the host.
@@ -37,7 +44,7 @@ func (p *Process) Title() string {
 	if strings.HasPrefix(p.config.Args[0], string(title)) {
 		return ""
 	}
-	return strings.TrimSpace(string(title))
+	return p.shown(strings.TrimSpace(string(title)))
 }
 
 // Children returns the living processes of the machine besides the first one, the oldest first.

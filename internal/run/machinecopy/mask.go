@@ -2,13 +2,13 @@ package machinecopy
 
 import (
 	"maps"
-	"path"
 	"slices"
 	"strings"
 )
 
 // Mask takes the values of the user's variables out of copies. Package variables implements it.
 type Mask interface {
+	Path(name string) string
 	Text(string) string
 	Blank(data []byte) (found bool)
 }
@@ -31,13 +31,7 @@ func (c *Collector) masked(machines []Machine) []Machine {
 }
 
 func (f *File) mask(m Mask) {
-	maskPath := func(name string) string {
-		if masked := m.Text(name); !path.IsAbs(name) || path.IsAbs(masked) {
-			return masked
-		}
-		return "/" + m.Text(name) // the value has begun with the slash
-	}
-	f.Path, f.Target = maskPath(f.Path), maskPath(f.Target)
+	f.Path, f.Target = m.Path(f.Path), m.Path(f.Target)
 	blocks := f.blocks
 	f.blocks = maps.Clone(blocks)
 	for offsets := slices.Sorted(maps.Keys(blocks)); len(offsets) > 0; {

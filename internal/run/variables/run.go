@@ -5,6 +5,7 @@ package variables
 
 import (
 	"reflect"
+	"regexp"
 	"slices"
 
 	"raftsim/internal/run/contract"
@@ -19,7 +20,7 @@ func (m *Mask) Run(c contract.Config, run func(contract.Config) (*contract.Outco
 		return run(c)
 	}
 	if c.Narrator != nil {
-		c.Narrator = narrator{mask: m.ofOwnTexts, next: c.Narrator}
+		c.Narrator = narrator{mask: m, next: c.Narrator}
 	}
 	if c.Events != nil {
 		m.coverEvents(c.Events)
@@ -36,7 +37,7 @@ type narrator struct {
 	next contract.Narrator
 }
 
-func (n narrator) Tell(line []byte) { n.next.Tell(n.mask.Bytes(line)) }
+func (n narrator) Tell(line []byte) { n.next.Tell([]byte(n.mask.ownText(string(line)))) }
 
 // quotesProgram has the kinds of events with the whole arguments, requests and responses of programs.
 var quotesProgram = []string{kind.Command, kind.Setup, kind.Request, machinecopy.KindReceived}
@@ -48,7 +49,7 @@ func (m *Mask) coverEvents(w *record.Writer) {
 	next := w.Stream
 	w.Stream = func(e *record.Event) {
 		if slices.Contains(quotesProgram, e.Kind) {
-			m.walk(reflect.ValueOf(e))
+			walk(reflect.ValueOf(e), m.Text)
 		} else {
 			m.Fields(e)
 		}
@@ -58,40 +59,61 @@ func (m *Mask) coverEvents(w *record.Writer) {
 	}
 }
 
-// Fields masks each exported string to which some pointers lead. It leaves plain words alone, because raftsim acts on its own.
+// Fields masks each exported string to which some pointers lead, as a text that raftsim has made.
 func (m *Mask) Fields(pointers ...any) {
-	if m == nil || m.ofOwnTexts == nil {
+	if m == nil {
 		return
 	}
 	for _, pointer := range pointers {
-		m.ofOwnTexts.walk(reflect.ValueOf(pointer))
+		walk(reflect.ValueOf(pointer), m.ownText)
 	}
 }
 
-func (m *Mask) walk(v reflect.Value) {
+// quotedData matches what raftsim's texts take from a run: a text in quotes, a path, a socket, an argument, an address, or a subtest.
+var quotedData = regexp.MustCompile(`"([^"\\\n]|\\.)*"|(^|[\s(\[])[/@]\S+|\S+=\S+|[\w.-]+:\d+\b|\b(Test|Fuzz|Example)\w*/\S+`)
+
+// ownText is Text for a text that raftsim has made. It replaces a word only in quoted data, so that "deadlock" or "postgres"
+// renames no finding, function or package.
+func (m *Mask) ownText(text string) string {
+	text = m.ofOthers.Text(text)
+	if m.ofWords.Text(text) == text {
+		return text
+	}
+	return quotedData.ReplaceAllStringFunc(text, func(data string) string {
+		test := testFunction.FindString(data)
+		return test + m.ofWords.Text(data[len(test):])
+	})
+}
+
+// isOwnName reports whether a field has a name on which raftsim acts.
+func isOwnName(of reflect.Type, field string) bool {
+	return field == "Rule" || field == "Kind" || field == "Name" && of == reflect.TypeFor[record.Value]()
+}
+
+func walk(v reflect.Value, mask func(string) string) {
 	switch v.Kind() {
 	case reflect.String:
-		if masked := m.Text(v.String()); masked != v.String() {
+		if masked := mask(v.String()); masked != v.String() {
 			v.SetString(masked)
 		}
 	case reflect.Pointer:
-		m.walk(v.Elem())
+		walk(v.Elem(), mask)
 	case reflect.Interface:
 		if !v.IsNil() {
 			content := reflect.New(v.Elem().Type()).Elem() // that of an interface cannot be set
 			content.Set(v.Elem())
-			m.walk(content)
+			walk(content, mask)
 			v.Set(content)
 		}
 	case reflect.Struct:
 		for field, value := range v.Fields() {
-			if field.IsExported() {
-				m.walk(value)
+			if field.IsExported() && !isOwnName(v.Type(), field.Name) {
+				walk(value, mask)
 			}
 		}
 	case reflect.Slice, reflect.Array:
 		for _, element := range v.Seq2() {
-			m.walk(element)
+			walk(element, mask)
 		}
 	}
 }

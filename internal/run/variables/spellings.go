@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"html"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,31 +29,59 @@ func spellingsOf(value string) []string {
 	return slices.DeleteFunc(all, func(spelling string) bool { return len(spelling) < shortest })
 }
 
-// escaped returns some texts as they are, and as they stand in the strings of Go, JSON, TOML, XML, HTML, URLs and shells.
+// escaped returns some texts with each of the escapes.
 func escaped(texts []string) (all []string) {
-	inner := func(quoted string) string { return quoted[1 : len(quoted)-1] }
 	for _, text := range texts {
-		marshalled, _ := json.Marshal(text) // a string gives no error
-		inJSON := inner(string(marshalled))
-		plainJSON := withoutHTMLEscapes.Replace(inJSON)
-		inHTML := html.EscapeString(text)
-		var inXML strings.Builder
-		_ = xml.EscapeText(&inXML, []byte(text)) // a builder gives no error
-		all = append(all,
-			text, inner(strconv.Quote(text)), inner(strconv.QuoteToASCII(text)),
-			inJSON, plainJSON, inASCII(plainJSON), strings.ReplaceAll(plainJSON, "/", `\/`),
-			inXML.String(), inHTML, withNamedEntities.Replace(inHTML), strings.ReplaceAll(inHTML, "+", "&#43;"),
-			url.QueryEscape(text), url.PathEscape(text), strings.ReplaceAll(url.QueryEscape(text), "+", "%20"),
-			url.User(text).String(), (&url.URL{Path: text}).EscapedPath(),
-			strings.ReplaceAll(text, "'", `'\''`), strings.ReplaceAll(text, "'", `'"'"'`))
+		for _, escape := range escapes {
+			all = append(all, escape(text))
+		}
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
+// escapes write a text as it stands in the strings of Go, JSON, TOML, XML, HTML, Markdown, URLs and shells, and at last as it is.
+var escapes = []func(string) string{
+	func(text string) string { return inner(strconv.Quote(text)) },
+	func(text string) string { return inner(strconv.QuoteToASCII(text)) },
+	inJSON,
+	inPlainJSON,
+	func(text string) string { return inASCII(inPlainJSON(text)) },
+	func(text string) string { return strings.ReplaceAll(inPlainJSON(text), "/", `\/`) },
+	inXML,
+	html.EscapeString,
+	func(text string) string { return withNamedEntities.Replace(html.EscapeString(text)) },
+	func(text string) string { return strings.ReplaceAll(html.EscapeString(text), "+", "&#43;") },
+	func(text string) string { return signOfMarkdown.ReplaceAllString(text, `\$0`) },
+	url.QueryEscape,
+	url.PathEscape,
+	func(text string) string { return strings.ReplaceAll(url.QueryEscape(text), "+", "%20") },
+	func(text string) string { return url.User(text).String() },
+	func(text string) string { return (&url.URL{Path: text}).EscapedPath() },
+	func(text string) string { return strings.ReplaceAll(text, "'", `'\''`) },
+	func(text string) string { return strings.ReplaceAll(text, "'", `'"'"'`) },
+	strings.Clone,
+}
+
+func inner(quoted string) string { return quoted[1 : len(quoted)-1] }
+
+func inJSON(text string) string {
+	marshalled, _ := json.Marshal(text) // a string gives no error
+	return inner(string(marshalled))
+}
+
+func inPlainJSON(text string) string { return withoutHTMLEscapes.Replace(inJSON(text)) }
+
+func inXML(text string) string {
+	var out strings.Builder
+	_ = xml.EscapeText(&out, []byte(text)) // a builder gives no error
+	return out.String()
+}
+
 var (
 	withoutHTMLEscapes = strings.NewReplacer(`\\`, `\\`, `\u003c`, "<", `\u003e`, ">", `\u0026`, "&")
 	withNamedEntities  = strings.NewReplacer("&#34;", "&quot;", "&#39;", "&apos;")
+	signOfMarkdown     = regexp.MustCompile("[][\\\\`*_<>#|~&@$!]")
 )
 
 // inASCII escapes the other characters as the JSON of Python and Java does.

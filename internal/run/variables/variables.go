@@ -2,11 +2,13 @@
 //
 // raftsim itself holds only the placeholder ${env:NAME}, so no writer of a file needs to know about secrets:
 //
-//   - [WithPlaceholders] takes the values out of a command line, before anything else reads it.
+//   - An [Environment] takes the values out of the flags, before anything else reads them.
 //   - [Expand] puts them back for a program that starts.
 //   - A [Mask] takes them out of what that program writes, before a check shortens it or names a finding by it.
 //
-// Only a placeholder makes a variable count. So no other variable changes a run, and a seed file means the same in each shell.
+// Only the paths that raftsim opens keep their values, and [Paths] covers the texts that show them.
+//
+// Only a flag or a placeholder makes a variable count. So no other variable changes a run, and a seed file means the same in each shell.
 // docs/reference/variables.md has the rules for users.
 package variables
 

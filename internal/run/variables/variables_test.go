@@ -1,16 +1,16 @@
 package variables
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"encoding/xml"
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net/url"
 	"os"
-	"slices"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -21,73 +21,90 @@ import (
 	"raftsim/scenarios/record"
 )
 
-func TestFlagsCarryValuesButNoAccidents(t *testing.T) {
+func TestATextCarriesEachLongValueThatIsNotPublic(t *testing.T) {
 	here := t.TempDir()
 	t.Chdir(here)
 	for name, value := range map[string]string{
 		"A": "made-up-1", "B": "made-up-1", "LONGER": "made-up-12", "SHORT": "made-up", "SLASH": "/made/up/key", "BRACES": "made${up}2",
-		"PAIR": "K=made-up-4", "A_COPY": "made-up-3", "Z_TOKEN": "made-up-3", "POINTER": "LICENCE_KEY", "WORD": "linearizable", "PASSWORD": "madeupword",
-		"USER": "made-up-user", "OWNER": "made-up-user", "WORKSPACE": here, "CI_JOB_NAME": "made-up-job", "ONLY": "TestMadeUp", "PART": "MadeUpName",
-		"X": "qzkfhwpxmrtv", "T": "TestStore/concurrent", "PATTERN": "^Test[A-Z]+(Put|Get)$", "SUBTEST": "three-nodes",
+		"PAIR": "K=made-up-4", "POINTER": "LICENCE_KEY", "DB": "customers", "USER": "made-up-user", "OWNER": "made-up-user",
+		"WORKSPACE": here, "BELOW": here + "/keys", "CI_JOB_NAME": "job-of-customers", "ONLY": "TestStore/concurrent", "SUBTEST": "three-nodes",
 	} {
 		t.Setenv(name, value)
 	}
-	for line, want := range map[string]string{
-		"--server-arg=-l=made-up-1":               "--server-arg=-l=${env:A}",
-		"--server-arg xmade-up-12y":               "--server-arg x${env:LONGER}y",
-		"--server-arg=made-up-3":                  "--server-arg=${env:Z_TOKEN}",
-		"--server-arg=$made-up-1,made${up}2":      "--server-arg=${$}${env:A},${env:BRACES}",
-		"--env K=made-up-4":                       "--env K=${env:PAIR#*=}",
-		"--setting zone=/made/up/key":             "--setting zone=${env:SLASH}",
-		"-env K=/made/up/key --env=SHORT=made-up": "-env K=${env:SLASH} --env=SHORT",
-		"test -test.skip=made-up-1 -tags made-up-1 -args made-up-1 --out made-up-1": "test -test.skip=${env:A} -tags ${env:A} -args ${env:A} --out ${env:A}",
-		"--server-arg=madeupword --env KEY=linearizable":                            "--server-arg=${env:PASSWORD} --env KEY=${env:WORD}",
-		"--server-arg=-db=qzkfhwpxmrtv":                                             "--server-arg=-db=${env:X}",
-		"-args -password linearizable":                                              "-args -password ${env:WORD}",
-
-		"--server-arg=-reads=linearizable,made-up,made-up-user,made-up-job":   "",
-		"--server-arg=-dir=" + here + "/data":                                 "",
-		"--server-arg=${env:LICENCE_KEY}":                                     "",
-		"--run TestStore/concurrent --skip ^Test[A-Z]+(Put|Get)$/three-nodes": "",
-		"--run MadeUpName --env NAME=TestMadeUp":                              "",
-		"--out /made/up/key --night made-up-1 run made-up-1 --env":            "",
+	env := ReadEnvironment()
+	for _, c := range []struct {
+		hide       func(string) string
+		text, want string
+	}{
+		{hide: env.Hide, text: "-l=made-up-1 xmade-up-12y -db=customers", want: "-l=${env:A} x${env:LONGER}y -db=${env:DB}"},
+		{hide: env.Hide, text: "$made-up-1,made${up}2", want: "${$}${env:A},${env:BRACES}"},
+		{hide: env.Hide, text: here + "/keys", want: "${env:BELOW}"},
+		{hide: env.Hide, text: "made-up,made-up-user,job-of-customers," + here + "/data"},
+		{hide: env.HideAfterName, text: "K=made-up-4", want: "K=${env:PAIR#*=}"},
+		{hide: env.HideAfterName, text: "customers=/made/up/key", want: "customers=${env:SLASH}"},
+		{hide: env.HideInPattern, text: "TestStore/concurrent|TestOther/three-nodes", want: "TestStore/concurrent|TestOther/${env:SUBTEST}"},
 	} {
-		if want == "" {
-			want = line
-		}
-		got := WithPlaceholders(strings.Fields(line))
-		if strings.Join(got, " ") != want {
-			t.Errorf("%s becomes %s, want %s", line, got, want)
-		}
-		if again := WithPlaceholders(got); !slices.Equal(again, got) {
-			t.Errorf("the printed command %s becomes %s", got, again)
+		got := c.hide(c.text)
+		if got != cmp.Or(c.want, c.text) || c.hide(got) != got || Expand(got) != c.text {
+			t.Errorf("%s becomes %s, then %s, and %s for a program", c.text, got, c.hide(got), Expand(got))
 		}
 	}
-	if got := Expand("${$}${env:A} ${env:BRACES} $${env:A} ${env:PAIR#*=}"); got != "$made-up-1 made${up}2 ${env:A} made-up-4" {
+	if got := env.Hide("${env:LICENCE_KEY}") + Expand(" $${env:A}"); got != "${env:LICENCE_KEY} ${env:A}" {
+		t.Error(got)
+	}
+	if got := env.Checksums("night-customers"); !regexp.MustCompile(`^night-[0-9a-f]{12}$`).MatchString(got) || got == env.Checksums("night-made-up-1") {
 		t.Error(got)
 	}
 }
 
-func TestRandomLettersAreRarelyAWord(t *testing.T) {
-	for word := range strings.FieldsSeq("linearizable serializable Production development localhost postgres snapshot heartbeat checkpoint rollback shutdown deadlock") {
-		if !isWord(word) {
-			t.Errorf("%s is no word", word)
+func TestPathsLoseTheirValuesButWordsStay(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for name, value := range map[string]string{"OUT": "findings", "SCENARIO": "long-faults", "DIR": "/made/up_dir/", "LIST": "customers", "OTHER": "elsewhere"} {
+		t.Setenv(name, value)
+	}
+	var paths Paths
+	for typed, want := range map[string]string{
+		"findings": "./findings", "stores/long-faults": "stores/long-faults", "${env:DIR}a": "/made/up_dir/a", "${LIST}.toml": "customers.toml",
+	} {
+		if got := paths.Add(typed); got != want {
+			t.Errorf("%s opens %s", typed, got)
 		}
 	}
-	chance := rand.New(rand.NewPCG(1, 2))
-	for _, tc := range []struct{ letters, most int }{{letters: 8, most: 300}, {letters: 12, most: 30}} {
-		words, token := 0, make([]byte, tc.letters)
-		for range 10_000 {
-			for i := range token {
-				token[i] = 'a' + byte(chance.IntN(26))
-			}
-			if isWord(string(token)) {
-				words++
-			}
+	const words = `{"findings": 2, "scenario": "long-faults"} customers elsewhere/`
+	var out strings.Builder
+	stream := paths.Stream(&out)
+	for _, piece := range []string{words, " ./findings find", "ings/a.seed stores/long-faults\n", `/made/up\_dir/a customers.toml:3`} {
+		_, _ = io.WriteString(stream, piece) // a builder gives no error
+	}
+	_ = stream.Flush()
+	if want := words + " ./${OUT} ${OUT}/a.seed stores/${SCENARIO}\n${DIR}/a ${LIST}.toml:3"; out.String() != want {
+		t.Errorf("%s, want %s", &out, want)
+	}
+}
+
+func TestAWordRenamesNoStackAndNoFinding(t *testing.T) {
+	t.Setenv("DB", "postgres")
+	t.Setenv("MODE", "deadlock")
+	t.Setenv("UNIT", "goroutine")
+	t.Setenv("ONLY", "concurrent")
+	t.Setenv("KEY", "made-up-key-4711")
+	m := NewMask([]string{"DB", "MODE", "UNIT", "KEY"}, "ONLY")
+	const stack = "\n\ngoroutine 7 [running]:\nmine/postgres.(*DB).Open(0xc000010000, {0x1?, 0x2})\n\tmine/postgres/open.go:12 +0x1d\n" +
+		"created by mine/postgres.Start in goroutine 1\n"
+	if got := m.Text("panic: no postgres, concurrent" + stack); got != "panic: no ${env:DB}, ${env:ONLY}"+stack {
+		t.Error(got)
+	}
+	for text, want := range map[string]string{
+		"LIVE/no-progress: a deadlock in postgres.Open, in mine/postgres": "",
+		"TestStore/concurrent": "",
+		`opens /data/postgres.db and @postgres, reads "postgres" from postgres:5432 with -db=postgres in TestStore/postgres`: `opens /data/$.db and @$, reads "$" from $:5432 with -db=$ in TestStore/$`,
+	} {
+		if got := m.ownText(text); got != cmp.Or(strings.ReplaceAll(want, "$", "${env:DB}"), text) {
+			t.Error(got)
 		}
-		if t.Log(tc.letters, words); words > tc.most {
-			t.Errorf("%d of 10,000 tokens of %d letters are words", words, tc.letters)
-		}
+	}
+	if got := m.Start("server: made-up-key-"); got != "server: ${env:KEY}" {
+		t.Error(got)
 	}
 }
 

@@ -39,7 +39,7 @@ func (w *world) changed(d difference) *world {
 // explain adds what further runs tell about the violations of a run.
 func (w *world) explain(v *sim.Vocabulary, c contract.Config, o *contract.Outcome) error {
 	run := &experiments.Run{
-		Config: c, Outcome: o, Events: w.stage.Events, Timeout: w.file.Timeout, Cache: &w.system.experiments, Date: w.date,
+		Config: c, Outcome: o, Events: w.stage.Events, Timeout: w.file.Timeout, Cache: &w.system.experiments, Mask: w.system.mask, Date: w.date,
 		PowerLosses: w.counts.powerLossTimes, Trace: w.syncs, LostFiles: w.lostFiles, Held: w.holds.Caught(), TimeJumps: int(w.bulk.jumps), Skipped: w.bulk.skipped,
 		HadWrongClock: w.hasWrongClock && !w.steering.HasTrueClocks(), HadPOSIX: w.model != files.Ext4 || w.laterPOSIX, HadBulkWrites: w.workload.Bulk.Works(),
 		EndsEarly: w.config.EarlyEnd, IsOverLimit: w.overLimit, IsDebugged: w.debugStop != nil,

@@ -94,6 +94,9 @@ func (f *File) ParseChoices(flags []string) (Choices, error) {
 	c := make(Choices)
 	for _, flag := range flags {
 		name, value, _ := strings.Cut(flag, "=")
+		if name == FlagCheckout {
+			value = f.Paths.Add(value)
+		}
 		if name == FlagCheckout && value != "" && value != AsInFile && !filepath.IsAbs(value) {
 			value = asFolder(filepath.Join(filepath.Dir(f.Path), value))
 		}
@@ -145,6 +148,9 @@ func (f *File) Flags() []string {
 		checkout, _ = filepath.Abs(checkout)
 		relative, _ := filepath.Rel(from, checkout)
 		c[FlagCheckout] = asFolder(cmp.Or(filepath.ToSlash(relative), checkout))
+	}
+	if checkout := c[FlagCheckout]; checkout != "" {
+		c[FlagCheckout] = f.Paths.Path(checkout)
 	}
 	return c.Flags()
 }

@@ -14,6 +14,7 @@ import (
 
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/run/realfile"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/workplan"
 	"raftsim/scenarios"
 )
@@ -27,8 +28,9 @@ const fileVersion = 1
 // File is the content of a cluster.toml.
 type File struct {
 	Path             string
-	Servers, Clients []*Role   // one for each process, with the usual number of servers
-	Lineups          [][]*Role // like Servers, for each number in the list of the key count
+	Paths            *variables.Paths // covers Path and a checkout in what raftsim writes; may be nil
+	Servers, Clients []*Role          // one for each process, with the usual number of servers
+	Lineups          [][]*Role        // like Servers, for each number in the list of the key count
 	Roles            []*Role
 	Settings         []Setting
 	// Timeout is the unit of the lengths of faults. They strike within Window, and clients must have
@@ -55,7 +57,7 @@ type File struct {
 }
 
 // Name returns the name of the file without its folder, so that the texts of a run do not depend on that.
-func (f *File) Name() string { return filepath.Base(f.Path) }
+func (f *File) Name() string { return f.Paths.Path(filepath.Base(f.Path)) }
 
 // Faults tells the reader which faults a file may name.
 type Faults struct {

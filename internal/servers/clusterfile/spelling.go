@@ -13,7 +13,7 @@ import (
 // have the effects of choices.
 var placeFields = []string{
 	"File.captures", "File.variables", "File.Operator", "RequestClient.file", "RequestClient.ofServer", "RequestClient.Types", "Step.Line",
-	"File.Path", "File.Choices", "File.faults", "Role.Line", "Role.Builds", "Step.Binary",
+	"File.Path", "File.Paths", "File.Choices", "File.faults", "Role.Line", "Role.Builds", "Step.Binary",
 	"RequestClient.optional", "RequestClient.unjudged", // the plan has them
 	"Request.Enums",       // only the spelling of some of Request.Rules
 	"Request.mayEndLater", // only the client sets it

@@ -66,7 +66,8 @@ func (s *syncSearch) harmlessFiles(v Shown) (harmless []string) {
 		return t.has(v) && slices.ContainsFunc(t.shows, isSame)
 	}
 	isOfCause := func(file string) bool {
-		return v.MissingSync.Path != "" && slices.Contains(lost[file], v.MissingSync.Path)
+		isSame := func(name string) bool { return s.run.Mask.Path(name) == v.MissingSync.Path }
+		return v.MissingSync.Path != "" && slices.ContainsFunc(lost[file], isSame)
 	}
 	others := slices.DeleteFunc(slices.Clone(all), isOfCause)
 	if len(others) > 0 && staysWithout(others) {

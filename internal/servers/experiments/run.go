@@ -12,6 +12,7 @@ import (
 	"raftsim/checker"
 	"raftsim/faults"
 	"raftsim/internal/run/contract"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/holds"
 	"raftsim/internal/servers/judge"
 	"raftsim/scenarios/record"
@@ -25,6 +26,7 @@ type Run struct {
 	Events  *record.Writer // nil without a record
 	Timeout time.Duration  // of the cluster.toml
 	Cache   *Cache
+	Mask    *variables.Mask
 
 	Repeat func(contract.Config, Change) (Result, error)
 	Date   func([]checker.Violation) []Shown // for the violations of this run

@@ -109,7 +109,7 @@ func (s *suspectSearch) try(t *SyncTrial, without []names.Entry) tried {
 func (s *suspectSearch) mayExplain(e names.Entry) bool {
 	return slices.ContainsFunc(s.failures, func(v Shown) bool {
 		if names.IsMissingSync(e.Finding) {
-			hasSymptom := slices.Contains(e.Symptoms, names.Symptom(v.Violation)) || slices.Contains(e.Symptoms, s.symptomOf(v.Violation))
+			hasSymptom := e.HasSymptom(names.Symptom(v.Violation)) || e.HasSymptom(s.symptomOf(v.Violation))
 			return s.run.lossesBefore(v) > 0 && (e.Symptoms == nil || hasSymptom)
 		}
 		give := s.blameOfFault(e, v)

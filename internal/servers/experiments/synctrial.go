@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/check/names"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/variables"
 	"raftsim/sim"
 )
 
@@ -27,6 +28,7 @@ type SyncTrial struct {
 
 	steering  Steering // of missing syncs
 	isSteered map[callSite]bool
+	mask      *variables.Mask // for the paths of calls
 
 	isKilled bool
 	killedAt sim.Time
@@ -52,6 +54,13 @@ type powerLoss struct {
 	server  sim.ProcID
 	lost    []*files.Call
 	steered []*files.Call // that only the steering has kept from it
+}
+
+// Cover takes the values of the user's variables out of the names of files, before those name a finding. It takes nil for the run itself.
+func (t *SyncTrial) Cover(mask *variables.Mask) {
+	if t != nil {
+		t.mask = mask
+	}
 }
 
 // HasStacks reports whether a trial reads the stack of each call. It takes nil for the run itself.
@@ -113,7 +122,7 @@ func (t *SyncTrial) framesOf(stack int) []native.Call {
 }
 
 func (t *SyncTrial) diskCall(c *files.Call) names.DiskCall {
-	call := names.DiskCall{Verb: string(c.Verb), Path: c.Path}
+	call := names.DiskCall{Verb: string(c.Verb), Path: t.mask.Path(c.Path)}
 	for _, f := range t.framesOf(c.Caller) {
 		call.Frames = append(call.Frames, names.Frame{Package: f.Package, Function: f.Function})
 		call.IsInC = call.IsInC || f.IsInC()
@@ -127,7 +136,7 @@ const mostShownCalls = 7
 // missingSync describes a call that a power loss has undone.
 func (t *SyncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSync {
 	call := t.diskCall(c)
-	m := checker.MissingSync{Identity: names.MissingSync(call), Call: call.Verb, Path: c.Path, Needs: "file", Node: uint64(loss.server), At: int64(loss.at)}
+	m := checker.MissingSync{Identity: names.MissingSync(call), Call: call.Verb, Path: call.Path, Needs: "file", Node: uint64(loss.server), At: int64(loss.at)}
 	if c.Verb.ChangesName() {
 		m.Needs = "folder"
 	}

@@ -22,6 +22,7 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/disk"
 	"raftsim/internal/run/stage"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/history"
 	"raftsim/sim"
 )
@@ -30,6 +31,7 @@ import (
 type Tracker struct {
 	machine    *stage.Machine
 	files      *files.FS
+	mask       *variables.Mask
 	writers    map[uint64]*native.Stack // by inode: the last open for writing
 	firstOpens map[uint64]sim.Time      // by inode
 	all        []File                   // the oldest first
@@ -38,6 +40,7 @@ type Tracker struct {
 // File is a file that a power loss has broken.
 type File struct {
 	name   string
+	shown  string // the name as a masked log has it
 	inode  uint64
 	loss   fileLoss
 	left   uint64 // the hash of its content after that
@@ -55,8 +58,8 @@ const (
 )
 
 // New returns the tracker of a machine.
-func New(m *stage.Machine, fs *files.FS) *Tracker {
-	return &Tracker{machine: m, files: fs, writers: map[uint64]*native.Stack{}, firstOpens: map[uint64]sim.Time{}}
+func New(m *stage.Machine, fs *files.FS, mask *variables.Mask) *Tracker {
+	return &Tracker{machine: m, files: fs, mask: mask, writers: map[uint64]*native.Stack{}, firstOpens: map[uint64]sim.Time{}}
 }
 
 // OpensToWrite is a native.Config.OpensToWrite.
@@ -83,7 +86,7 @@ type fileAtRisk struct {
 func (t *Tracker) filesAtRisk() (all []fileAtRisk) {
 	for _, s := range t.machine.Disk.FileStates() {
 		stat, _ := t.files.Stat(nil, s.Name, false) // the disk has just listed it
-		f := fileAtRisk{File: File{name: s.Name, inode: stat.Inode, writer: t.writers[stat.Inode]}}
+		f := fileAtRisk{File: File{name: s.Name, shown: t.mask.Path(s.Name), inode: stat.Inode, writer: t.writers[stat.Inode]}}
 		switch {
 		case bytes.Equal(s.Content, s.Durable):
 		case len(s.Durable) == 0:
@@ -157,11 +160,11 @@ func (t *Tracker) LastRead(p *native.Process, timeout time.Duration) *File {
 }
 
 // Name returns the path of the file.
-func (f *File) Name() string { return f.name }
+func (f *File) Name() string { return f.shown }
 
 // Rename returns the mark of an exit that has followed a read of the file. Without the calls, it only takes out the name of the file.
 func (f *File) Rename(mark string, p *native.Process) string {
-	mark = withoutFileName(mark, f.name)
+	mark = withoutFileName(mark, f.shown)
 	if writer := dump.Place(names.WithoutTypes(f.writer.Frames())); writer != "" && !p.HasC() {
 		how, words, _ := strings.Cut(mark, ": ")
 		if at := strings.LastIndex(words, anyFile); at >= 0 && !strings.HasSuffix(words, anyFile) && words[at+len(anyFile)] != ',' {

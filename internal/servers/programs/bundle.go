@@ -44,6 +44,7 @@ func (compiler) types(ctx context.Context, _ int, w grpcclient.Wanted, server bu
 // Packed describes a cluster in a bundle.
 type Packed struct {
 	Path          string // of the file on the machine of the build; the folders of the sources begin with it
+	ShownPath     string `json:",omitempty"` // Path for reports, if it has the value of a variable
 	PathFlag      []string
 	Text          bundle.Hash
 	Flags         []string // see Set.Flags
@@ -92,6 +93,9 @@ func (s *Set) Pack(ctx context.Context, w *bundle.Writer) error {
 		Race: first.Race, Cover: first.Cover, CoverPackages: first.CoverPackages,
 		Programs: map[string]bundle.Program{}, Types: map[string]bundle.Hash{}, Generated: map[string]bool{},
 	}}
+	if shown := s.File.Paths.Path(p.Path); shown != p.Path {
+		p.ShownPath = shown
+	}
 	if err := p.add(ctx, s); err != nil {
 		return err
 	}

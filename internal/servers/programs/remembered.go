@@ -31,6 +31,7 @@ func Open(path string, flags []string) (*Set, error) {
 	if err != nil {
 		return nil, err
 	}
+	file.Paths = new(variables.Paths)
 	serverArgs, flags := TakeFlag(flags, FlagServerArg)
 	choices, err := file.ParseChoices(flags)
 	if err != nil {
@@ -69,7 +70,7 @@ func (s *Set) Arguments() []string {
 	for i, line := range all {
 		switch flag, value, _ := strings.Cut(line, "="); {
 		case flag == clusterfile.FlagCheckout: // in Flags, it begins at the folder of the file
-			all[i] = flag + "=" + s.File.Choices[flag]
+			all[i] = flag + "=" + s.File.Paths.Path(s.File.Choices[flag])
 		case strings.HasPrefix(value, `"`):
 			all[i] = flag
 		}
@@ -85,8 +86,8 @@ func (s *Set) ArgumentsAnywhere() []string {
 		if flag == FlagCluster {
 			path = s.File.Path
 		}
-		if absolute, err := filepath.Abs(path); err == nil && (flag == FlagCluster || flag == clusterfile.FlagCheckout) {
-			all[i] = flag + "=" + absolute
+		if absolute, err := filepath.Abs(variables.ExpandPath(path)); err == nil && (flag == FlagCluster || flag == clusterfile.FlagCheckout) {
+			all[i] = flag + "=" + s.File.Paths.Path(absolute)
 		}
 	}
 	return all
@@ -101,7 +102,7 @@ func (s *Set) RememberPath(path string) {
 		path = below
 	}
 	if path != clusterfile.FileName {
-		s.pathFlag = []string{FlagLine(FlagCluster, filepath.ToSlash(path))}
+		s.pathFlag = []string{FlagLine(FlagCluster, filepath.ToSlash(s.File.Paths.Path(path)))}
 	}
 }
 

@@ -150,7 +150,16 @@ func (d *device) replyTo(line []byte) (messages.Reply, error) {
 
 // masked returns a message whose texts lack the values of the user's variables. Its answer stays, because checks compare that.
 func masked(m messages.Message, mask *variables.Mask) messages.Message {
-	m.Text, m.Response = mask.Text(m.Text), mask.Text(m.Response)
+	m.Name, m.Text, m.Response, m.Advice = mask.Text(m.Name), mask.Text(m.Text), mask.Text(m.Response), mask.Text(m.Advice)
+	for i, request := range m.Requests {
+		m.Requests[i] = mask.Text(request)
+	}
+	for i, attempt := range m.Attempts {
+		m.Attempts[i].Request, m.Attempts[i].Result = mask.Text(attempt.Request), mask.Text(attempt.Result)
+	}
+	for i, redirect := range m.Redirects {
+		m.Redirects[i].Answer, m.Redirects[i].Location = mask.Text(redirect.Answer), mask.Text(redirect.Location)
+	}
 	mask.Fields(&m)
 	return m
 }

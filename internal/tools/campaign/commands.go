@@ -22,6 +22,18 @@ type Hints struct {
 	// Call is the beginning of a shell command that starts Program, if that takes more than its
 	// name: "simrun --cluster ./etcd".
 	Call string
+	// Paths covers those of the seed files. It may be nil.
+	Paths PathMask
+}
+
+// PathMask takes the values of the user's variables out of the paths in a text. Package variables implements it.
+type PathMask interface{ Text(string) string }
+
+func masked(paths PathMask, text string) string {
+	if paths == nil {
+		return text
+	}
+	return paths.Text(text)
 }
 
 // call returns the beginning of each command that starts the program.
@@ -53,7 +65,7 @@ const houseModule = "raftsim"
 
 // File returns the commands for a seed file.
 func (h Hints) File(file string) (commands []Command) {
-	file = Quoted(file)
+	file = masked(h.Paths, Quoted(file))
 	if h.Program != "" {
 		replay := h.call() + " replay " + file
 		commands = append(commands, Command{"reproduce", replay}, Command{"trace", replay + " --trace"})
@@ -70,7 +82,7 @@ func (h Hints) Small(file string) (commands []Command) {
 	if h.Program == "" {
 		return nil
 	}
-	file = Quoted(file)
+	file = masked(h.Paths, Quoted(file))
 	return append([]Command{{"explain", h.call() + " explain " + file}}, h.view(file)...)
 }
 

@@ -43,7 +43,10 @@ import (
 //	rate = "4/60"              # optional: a store accepts the finding in so many runs
 //
 // It covers no other finding. Without a version, it also covers the findings into which package oldnames translates its name.
-type Known struct{ entries []KnownEntry }
+type Known struct {
+	Paths   PathMask // covers the path of the file in the places of entries, which a store keeps; may be nil
+	entries []KnownEntry
+}
 
 // readsDetails reports whether an entry looks at the text of violations. k may be nil.
 func (k *Known) readsDetails() bool {
@@ -189,7 +192,7 @@ func (k *Known) ReadKnown(cat *scenarios.Catalogue, path string) error {
 	if len(data) > maxKnown {
 		return &scenarios.FileError{File: path, Problem: fmt.Sprintf("a file of known violations has at most %d bytes", maxKnown)}
 	}
-	return k.Parse(cat, path, data)
+	return k.Parse(cat, masked(k.Paths, path), data)
 }
 
 // reason returns the text of a file error without the path, because the caller names the path.

@@ -542,6 +542,7 @@ case $remote in *://*)
 	exit 2
 	;;
 esac
+export SIMRUN_NIGHT="${2:-}" # the store gets this name as it is, also on a machine where another variable holds it
 trap 'exit 143' INT TERM # the first process of a container ignores a signal without a handler
 case ${1:-}/$# in
 build/1) build ;;
