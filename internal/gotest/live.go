@@ -7,6 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/report/status"
+	"raftsim/internal/run/variables"
 	"raftsim/scenarios"
 )
 
@@ -16,11 +17,12 @@ type live struct {
 	listener scenarios.TestListener // nil unless the run is one of a campaign's seeds
 	where    string
 	running  []string
+	mask     *variables.Mask // a subtest can have any name
 }
 
 func (w *world) newLive() live {
 	name := w.system.Package.Name
-	l := live{where: name + ", again for a check"}
+	l := live{where: name + ", again for a check", mask: w.system.mask}
 	if work, ok := w.config.Bounds.Stop.(interface{ Count(doing string, most int) }); ok {
 		work.Count("looking for the class of its failure", 0)
 	}
@@ -44,13 +46,16 @@ func (l *live) follow(running []string) {
 		l.task.Set(l.where)
 		return
 	}
-	l.task.Set(shortened(strings.Join(innermost(running, running), ", "), mostNameBytes) + " of " + l.where)
+	shown := strings.Join(innermost(running, running), ", ")
+	l.mask.Fields(&shown)
+	l.task.Set(shortened(shown, mostNameBytes) + " of " + l.where)
 }
 
 const mostNameBytes = 200
 
 func (l *live) failed(v checker.Violation) {
 	if l.listener != nil {
+		l.mask.Fields(&v)
 		l.listener.Failed(v)
 	}
 }
