@@ -80,7 +80,8 @@ func (s *Shard) noteTime() {
 
 // handOver leaves the rest of the time to the campaign, which makes one run in any case.
 func (s *Shard) handOver() {
-	if s.noteTime(); s.end != never {
+	s.noteTime()
+	if s.end != never {
 		s.caller.Time = max(s.plan.Time-s.last.BeforeSeeds, time.Nanosecond)
 	}
 }
