@@ -14,6 +14,7 @@ type Label struct {
 	Epoch uint64 // a term, or a client and its operation (sim.PairedEpoch)
 	Alias uint64 // the content, for recordings; no lookup uses it
 	Depth uint8  // the sender's count of the responses that have led to this packet; no key or digest has it
+	Once  bool   // the network does not double this packet
 }
 
 // Packet is a packet that was sent. A doubled packet is one Packet that arrives twice. The network

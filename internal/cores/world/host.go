@@ -39,6 +39,7 @@ func (n *node) SendMessage(m *raft.Message) {
 	encoded := raft.AppendMessage(w.stage.Network.Buffer(), m)
 	n.watch.MessageEncoded(m, encoded)
 	label := network.Label{Kind: msgRaft + uint8(m.Type), Epoch: m.Term, Alias: alias, Depth: n.checkEcho(m)}
+	label.Once = n.echoes.isCrowded(m.To, w.stage.Kernel.Now())
 	w.stage.Network.Send(n.Proc, sim.ProcID(m.To), label, encoded)
 }
 

@@ -87,6 +87,31 @@ func TestStormEndsItsRun(t *testing.T) {
 	}
 }
 
+// The leader keeps one loop with each follower. Duplicates of its messages begin further loops, but only a few.
+func TestDuplicatesMakeNoStorm(t *testing.T) {
+	const loopRound, most = 3, 5 * 10_000 // five times the length of a storm
+	echoes := 0
+	again := func(m *raft.Message) []raft.Message {
+		if m.Type != raft.MsgHeartbeatResp || m.Round != loopRound || echoes == most {
+			return nil
+		}
+		echoes++
+		return []raft.Message{{Type: raft.MsgHeartbeat, From: m.To, To: m.From, Term: m.Term, Round: m.Round}}
+	}
+	b := newSeedSearch(t, scenarios.Scenario{NewCore: newEchoing(again), Abilities: plain()})
+	b.change = func(c *scenarios.Case) {
+		withoutFaults(c)
+		n, delay := &c.Options.Network, c.Options.Cluster.HeartbeatInterval/10
+		c.Options.Run.EarlyEnd, n.Delay, n.Doubled, n.DoubledDelay = false, delay, sim.Ratio{Num: 1, Den: 2}, delay
+	}
+	// The added heartbeats lack the commit index, which breaks another rule.
+	res := b.run(1)
+	hasStorm := slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == "BOUND/message-storm" })
+	if hasStorm || echoes < most/50 {
+		t.Errorf("after %d echoes, the run has a storm: %v", echoes, hasStorm)
+	}
+}
+
 // A burst of equal messages, each duplicated by the network, gets a burst of equal responses.
 func TestBurstIsNoStorm(t *testing.T) {
 	const burst = 12_000

@@ -23,12 +23,19 @@ import (
 //   - It lasts: the link carries thousands of them, and no new response in between. So a slow catch-up is no storm.
 //     Empty appends that answer acknowledgements help no catch-up, so they count whatever comes between them.
 //
+// The network must not cause a storm. Many correct leaders send again after each response while a follower is behind. Each
+// duplicate then begins one more loop, and duplicates of those would multiply the loops in each round trip. So the network
+// duplicates nothing on a link that is crowded with echoes, which it is long before it has a storm.
+//
 // The check is not a watcher, because it changes the course of a run.
 
 const (
 	stormDepth  = 12     // echoes in a chain
 	stormWidth  = 32     // messages in a round trip
 	stormLength = 10_000 // messages
+	// A link is crowded for an election timeout after a round trip in which it has had more than crowdWidth echoes that
+	// follow crowdDepth others.
+	crowdDepth, crowdWidth = 5, 8
 	// gistsKept is the number of different messages that a link remembers. Several loops can share a link.
 	gistsKept = 8
 )
@@ -43,13 +50,28 @@ type echoes struct {
 
 // echoLink follows the responses of a server to another one.
 type echoLink struct {
-	gists  [gistsKept]gist
-	oldest int      // position in gists
-	until  sim.Time // end of the current round trip
-	width  int      // deep messages in it
+	gists        [gistsKept]gist
+	oldest       int // position in gists
+	deep, crowd  tripCount
+	crowdedUntil sim.Time
 	// These count the deep messages of wide round trips.
 	repeats int // since the last new response
 	idle    int // of the whole run: see isIdle
+}
+
+// tripCount counts messages in one round trip after the other.
+type tripCount struct {
+	until    sim.Time // end of the current round trip
+	messages int
+}
+
+// add counts a message, and returns the number of messages in the current round trip.
+func (c *tripCount) add(now sim.Time, roundTrip time.Duration) int {
+	if now >= c.until {
+		c.until, c.messages = now.Add(roundTrip), 0
+	}
+	c.messages++
+	return c.messages
 }
 
 // gist has the fields of a message that change when its sender makes progress. It leaves out those that change in a
@@ -85,15 +107,27 @@ func (n *node) checkEcho(m *raft.Message) (depth uint8) {
 	if link.isNew(gistOf(m)) {
 		return 0
 	}
+	if e.depth < crowdDepth {
+		return e.depth + 1
+	}
+	to, now := sim.ProcID(m.To), run.Kernel.Now()
+	roundTrip := run.Network.CalmDelay(n.Proc, to) + run.Network.CalmDelay(to, n.Proc)
+	crowd := link.crowd.add(now, roundTrip)
+	if crowd > crowdWidth {
+		link.crowdedUntil = now.Add(n.world.config.Raft.ElectionTimeout)
+	}
 	if e.depth < stormDepth {
 		return e.depth + 1
 	}
-	to := sim.ProcID(m.To)
-	roundTrip := run.Network.CalmDelay(n.Proc, to) + run.Network.CalmDelay(to, n.Proc)
-	if link.countDeep(run.Kernel.Now(), roundTrip, isIdle(m, &n.message)) && !run.Ended() {
+	if link.countDeep(now, roundTrip, isIdle(m, &n.message)) && !run.Ended() {
 		n.reportStorm(m)
 	}
 	return stormDepth
+}
+
+// isCrowded reports whether the link to a server is crowded with echoes.
+func (e *echoes) isCrowded(to uint64, now sim.Time) bool {
+	return to >= 1 && to <= uint64(len(e.links)) && now < e.links[to-1].crowdedUntil
 }
 
 // isIdle reports whether a leader answers a follower that has refused nothing with a message that brings it no entry.
@@ -116,11 +150,8 @@ func (l *echoLink) isNew(g gist) bool {
 
 // countDeep counts a message at the end of a long chain, and reports whether the link has a storm.
 func (l *echoLink) countDeep(now sim.Time, roundTrip time.Duration, idle bool) bool {
-	if now >= l.until {
-		l.until, l.width = now.Add(roundTrip), 0
-	}
-	l.width++
-	if l.width <= stormWidth {
+	width := l.deep.add(now, roundTrip)
+	if width <= stormWidth {
 		return false
 	}
 	l.repeats++
