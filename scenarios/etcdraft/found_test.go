@@ -22,6 +22,7 @@ func TestFound(t *testing.T) {
 		"single-voter-reads-behind-commit": "LIN/read-behind-commit",
 		"removed-leader-refuses-vote":      "LIVE/no-leader",
 		"removal-forgotten":                "LIVE/no-leader",
+		"old-voters-commit-two-changes":    "LIVE/no-leader",
 		"leader-before-its-vote":           "DUR/vote-not-on-disk",
 		"answer-of-an-outsider":            "LIVE/later-term-ignored",
 		"leader-with-hanging-disk":         "LIVE/quorum-without-answer",

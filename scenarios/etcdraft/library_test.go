@@ -170,3 +170,39 @@ func TestRemovalIsForgotten(t *testing.T) {
 		}
 	}
 }
+
+// The only voter has written the entries that replace it by another server, but not the commit index that came with the second one.
+// After a restart it wins alone, and commits the end of the joint configuration, which the new voter has never seen.
+func TestOldVotersCommitTwoChanges(t *testing.T) {
+	enter := single(raftpb.ConfChangeAddNode, 2)
+	enter.Changes = append(enter.Changes, single(raftpb.ConfChangeRemoveNode, 1).Changes...)
+	changes := map[uint64]*raftpb.ConfChangeV2{2: enter, 3: {}} // by index
+	for _, tc := range []struct {
+		commit uint64 // on the disk
+		leaves bool
+	}{{2, false}, {1, true}} {
+		entries := normal(1)
+		for index := uint64(2); index <= 3; index++ {
+			_, data, err := raftpb.MarshalConfChange(changes[index])
+			must(err)
+			entries = append(entries, &raftpb.Entry{Type: raftpb.EntryConfChangeV2.Enum(), Term: new(uint64(1)), Index: new(index), Data: data})
+		}
+		raw, s := voter(t, 1, []uint64{1}, entries, tc.commit)
+		for range 5 {
+			for raw.HasReady() {
+				rd := raw.Ready()
+				must(s.Append(rd.Entries))
+				for _, e := range rd.CommittedEntries {
+					if change := changes[e.GetIndex()]; change != nil {
+						raw.ApplyConfChange(change)
+					}
+				}
+				raw.Advance(rd)
+			}
+			must(raw.Campaign())
+		}
+		if leaves := raw.BasicStatus().GetCommit() >= 3; leaves != tc.leaves {
+			t.Errorf("with commit index %d on the disk: the end of the joint configuration is committed: %v, want %v", tc.commit, leaves, tc.leaves)
+		}
+	}
+}

@@ -44,8 +44,11 @@ func (j *Judge) DeadlineReached(number int) {
 func (j *Judge) judgeProgress() {
 	if j.Run.Leader() == 0 && !j.excusesMissingLeader() && !j.excusesByChange() {
 		why := ""
-		if j.formerVotersDecide() {
+		switch {
+		case j.formerVotersDecide():
 			why = "; the voters need the votes of removed servers or learners"
+		case j.votersLackTheLog():
+			why = "; the former voters have left before any new voter had an entry"
 		}
 		j.AddFinding(checker.Liveness, "no-leader", 0, fmt.Sprintf("no leader %v %s%s", j.Config.Liveness/2, j.Run.AfterFaults(), why))
 	}
@@ -82,6 +85,20 @@ func (j *Judge) formerVotersDecide() bool {
 		}
 	}
 	return asked > 0
+}
+
+// votersLackTheLog reports whether a change of the membership is complete, although all its voters have empty logs.
+func (j *Judge) votersLackTheLog() bool {
+	voters := j.Run.Voters()
+	isVoterWithLog := func(n *Server) bool { return voters.Has(n.Proc) && n.Reported.Last > 0 }
+	hasLeft := func(n *Server) bool {
+		if !n.Host.Running() || voters.Has(n.Proc) {
+			return false
+		}
+		conf := n.Host.Configuration()
+		return len(conf.Outgoing) == 0 && facts.SideOfIDs(conf.Voters) == voters
+	}
+	return !slices.ContainsFunc(j.servers, isVoterWithLog) && slices.ContainsFunc(j.servers, hasLeft)
 }
 
 // recordApplied remembers how far every server has applied the log.
