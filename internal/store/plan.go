@@ -112,7 +112,7 @@ func (e Entry) Named() names.Entry {
 
 // Means reports whether the entry is about only one finding, and that has an identity. An edit can change the name of a finding
 // with callers. The entry must have covered the finding.
-func (e Entry) Means(identity string) bool { return e.Finding == identity || e.Stacks != "" }
+func (e Entry) Means(identity string) bool { return e.Named().Means(identity) }
 
 // RenameNote says that an entry has followed a renamed function.
 func (e Entry) RenameNote() string {

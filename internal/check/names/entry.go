@@ -29,6 +29,13 @@ func (e Entry) LacksLimits() bool {
 // Names reports whether an entry has the present name of a violation.
 func (e Entry) Names(v checker.Violation) bool { return e.Finding == Listed(Of(v)) }
 
+// Means reports whether an entry is meant for a finding that it covers. Any other one makes it broad. With callers, a finding
+// can have another name after an edit.
+func (e Entry) Means(name string) bool {
+	isItsRace := IsRace(name) && e.Version > 0
+	return e.Finding == name || e.Finding == checker.WithoutClock(name) || isItsRace || e.Callers != nil
+}
+
 // Covers reports whether an entry applies to a violation. One without a version covers each of its Symptoms.
 // The entry for a symptom also covers the runs in which that needs a wrong clock, or a held goroutine.
 func (e Entry) Covers(v checker.Violation) bool {

@@ -26,10 +26,14 @@ func IsOfTrials(name string) bool { return IsMissingSync(name) || IsRace(name) }
 // panic, or to one wait without an end. The name has no line, so it outlasts edits.
 func SetRace(v *checker.Violation, race checker.Race) {
 	v.Race = race
-	namesCode := v.Property == checker.Crash || v.Property == checker.Liveness && v.Mark != ""
-	if !namesCode {
+	if !NamesCode(*v) {
 		v.Race.Identity = Race(race.Function)
 	}
+}
+
+// NamesCode reports whether a violation keeps its name in SetRace.
+func NamesCode(v checker.Violation) bool {
+	return v.Property == checker.Crash || v.Property == checker.Liveness && v.Mark != ""
 }
 
 // briefRace says where the goroutine was held, and what happened meanwhile. It may return "".

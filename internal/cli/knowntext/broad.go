@@ -21,9 +21,11 @@ func IsBroad(u campaign.KnownUse, hidden []campaign.Finding) bool {
 	return hidesOthers(u, hidden) || len(hidden) > 0 && u.Named().LacksLimits()
 }
 
-// hidesOthers is false for an entry with callers, whose finding can have another name after an edit.
 func hidesOthers(u campaign.KnownUse, hidden []campaign.Finding) bool {
-	return u.Stacks == "" && slices.ContainsFunc(hidden, func(f campaign.Finding) bool { return sim.Printable(f.Identity) != cmp.Or(u.Finding, u.Rule) })
+	return slices.ContainsFunc(hidden, func(f campaign.Finding) bool {
+		name := sim.Printable(f.Identity)
+		return name != cmp.Or(u.Finding, u.Rule) && !u.Named().Means(name)
+	})
 }
 
 // hiddenNotes lists the findings that a broad entry hides.
@@ -88,7 +90,7 @@ func writeOlderName(w io.Writer, u campaign.KnownUse, hidden []campaign.Finding)
 	}
 	var others []string
 	for _, f := range hidden {
-		if name := sim.Printable(f.Identity); name != u.Finding {
+		if name := sim.Printable(f.Identity); !u.Named().Means(name) {
 			others = append(others, name)
 		}
 	}

@@ -85,6 +85,9 @@ type Leads struct {
 	Known  []string      // the identities of its violations that known entries cover, as names.Listed returns them
 	Listed []names.Entry // the causes on the known list
 	Shown  []names.Entry // the causes of earlier failures that count
+	Loose  []names.Entry // the entries for causes that are not in Listed, because no single trial can decide them
+	// Settled is the part of Known that follows another known violation, and stays known with any cause.
+	Settled []string
 	// IsTimed says that the run is a new seed of a campaign with a time limit, so its trials may depend on the runs before it.
 	IsTimed bool
 	// SkipsShownHangs gives no trial to a server that is killed where one of these hangs after SIGTERM. Its run has no verdict.

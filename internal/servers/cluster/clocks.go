@@ -32,7 +32,7 @@ func (w *world) setClocks(schedule int64) {
 // disturbsClock is called before each fault of a clock, and reports whether that takes effect.
 func (n *node) disturbsClock() bool {
 	w := n.world
-	w.hasWrongClock = true
+	w.hasWrongClock, w.hasClockFault = true, true
 	if shift := w.trial.Clocks.Shift(); shift > 0 {
 		n.clock.Step(w.stage.Kernel.Now(), int64(shift))
 	}

@@ -4,6 +4,7 @@ package cluster
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -81,6 +82,20 @@ func TestASuspectedSyncHidesNoBugOfTheRecovery(t *testing.T) {
 		if v, _ := r.Primary(); !v.MissingSync.IsRecovery || sync[0].Covers(v) {
 			t.Errorf("%+v: %q", leads, r.findings())
 		}
+	}
+}
+
+func TestARunWithAnUntriedHangStillShowsAnotherBug(t *testing.T) {
+	s := systemOf(t, "stop:starts-poller later:exit")
+	cat := catalogueOf(t, s)
+	file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, 2*time.Second, "term-at n2 #0 = at 500ms for 100ms")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	shown := names.SteeredPast([]string{"LIVE/" + names.RuleNoExit + ": an endless wait in main.poll"})
+	r, trials := withLeads(t, cat, file.Case, contract.Leads{Shown: shown, SkipsShownHangs: true})
+	if r.Signature != "CRASH/program-ended" || !strings.Contains(r.Undecided, "got no trial") || trials != 0 {
+		t.Errorf("%v %q, %q after %d trials", r.Verdict, r.findings(), r.Undecided, trials)
 	}
 }
 

@@ -41,8 +41,8 @@ func (w *world) explain(v *sim.Vocabulary, c contract.Config, o *contract.Outcom
 	run := &experiments.Run{
 		Config: c, Outcome: o, Events: w.stage.Events, Timeout: w.file.Timeout, Cache: &w.system.experiments, Mask: w.system.mask, Date: w.date,
 		PowerLosses: w.counts.powerLossTimes, Trace: w.syncs, LostFiles: w.lostFiles, Held: w.holds.Caught(), TimeJumps: int(w.bulk.jumps), Skipped: w.bulk.skipped,
-		HadWrongClock: w.hasWrongClock && !w.steering.HasTrueClocks(), HadPOSIX: w.model != files.Ext4 || w.laterPOSIX, HadBulkWrites: w.workload.Bulk.Works(),
-		EndsEarly: w.config.EarlyEnd, IsOverLimit: w.overLimit, IsDebugged: w.debugStop != nil,
+		HadWrongClock: w.hasClockFault && !w.steering.HasTrueClocks(), HadPOSIX: w.model != files.Ext4 || w.laterPOSIX, HadBulkWrites: w.workload.Bulk.Works(),
+		EndsEarly: w.config.EarlyEnd, IsOverLimit: w.overLimit, IsDebugged: w.debugStop != nil, Restarts: w.counts.restarts,
 	}
 	run.Repeat = func(c contract.Config, change experiments.Change) (experiments.Result, error) {
 		defer experiments.Measure(c)()
@@ -51,7 +51,7 @@ func (w *world) explain(v *sim.Vocabulary, c contract.Config, o *contract.Outcom
 		if err != nil {
 			return experiments.Result{}, err
 		}
-		return experiments.Result{Outcome: o, Shown: further.date(o.Violations), Outlasted: further.outlasted}, nil
+		return experiments.Result{Outcome: o, Shown: further.date(o.Violations), Outlasted: further.outlasted, Restarts: further.counts.restarts}, nil
 	}
 	defer run.End()
 	if err := run.Explain(); err != nil {

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/checker"
 	"raftsim/internal/check/names"
 )
 
@@ -23,10 +22,10 @@ func TestAFailureThatNeedsAWrongClockSaysSo(t *testing.T) {
 	} {
 		r := play(t, systemOf(t, c.arguments, "#server", keys), c.lines)
 		v, found := r.Primary()
-		if !found || names.NeedsClock(v.Identity()) != c.needsClock || strings.Contains(v.Detail, "to except") != c.needsClock {
+		if !found || names.NeedsClock(v.Identity()) || strings.Contains(v.Detail, "to except") != c.needsClock {
 			t.Errorf("%q: %v", c.lines, r.Violations)
 		}
-		symptom := checker.WithoutClock(v.Identity())
+		symptom := v.Identity()
 		entry := "[[known]]\nreason = 'planted'\nversion = 3\nfinding = '" + symptom + "'"
 		if !names.Has(v, symptom) || !r.isCoveredBy(t, entry) {
 			t.Errorf("%q: the name of commit 6f751d4e does not mean %q", c.lines, v.Identity())

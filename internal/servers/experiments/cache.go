@@ -9,7 +9,7 @@ import (
 // Cache saves the trials when a campaign repeats a run of the same programs: to confirm it, to pin it, and to explain it.
 type Cache struct {
 	mu  sync.Mutex
-	all map[cacheKey]map[string]experiment // by series.doing
+	all map[cacheKey]map[string]experiment // by series.doing and their question
 }
 
 type cacheKey struct {
@@ -22,11 +22,12 @@ func (r *Run) cacheKey() cacheKey {
 	return cacheKey{digest: r.Outcome.Digest, violations: len(r.Outcome.Violations), steering: strings.Join(r.Config.SteerPast, "\n")}
 }
 
-// once returns the result of an experiment, and makes its trials unless an earlier run has made them.
-func (s *series) once(find func() experiment) (experiment, error) {
+// once returns the result of an experiment, and makes its trials unless an earlier run has made them. The question has all
+// that the known list changes in it.
+func (s *series) once(question string, find func() experiment) (experiment, error) {
 	r := s.run
-	key := r.cacheKey()
-	e, isKnown := r.Cache.load(key)[s.doing]
+	key, name := r.cacheKey(), s.doing+question
+	e, isKnown := r.Cache.load(key)[name]
 	if !isKnown || e.isCutShort && s.isDeciding {
 		e = find()
 		if s.err != nil {
@@ -36,7 +37,7 @@ func (s *series) once(find func() experiment) (experiment, error) {
 			e = experiment{isCutShort: true}
 		}
 		if s.trials > 0 {
-			r.Cache.store(key, s.doing, e)
+			r.Cache.store(key, name, e)
 		}
 	}
 	for i := range r.Outcome.Violations {
@@ -52,7 +53,7 @@ func (c *Cache) load(key cacheKey) map[string]experiment {
 	return maps.Clone(c.all[key])
 }
 
-func (c *Cache) store(key cacheKey, doing string, e experiment) {
+func (c *Cache) store(key cacheKey, name string, e experiment) {
 	const most = 4096
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -62,5 +63,5 @@ func (c *Cache) store(key cacheKey, doing string, e experiment) {
 	if c.all[key] == nil {
 		c.all[key] = map[string]experiment{}
 	}
-	c.all[key][doing] = e
+	c.all[key][name] = e
 }

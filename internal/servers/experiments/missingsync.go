@@ -38,7 +38,8 @@ const (
 // syncSearch makes the trials for one run.
 type syncSearch struct {
 	series
-	durable []string // the causes so far
+	durable  []string // the causes so far
+	lossless tried    // the last trial with these causes in which power losses took nothing
 }
 
 func (r *Run) newSyncSearch() *syncSearch {
@@ -140,7 +141,8 @@ func (s *syncSearch) find(v Shown, trace *SyncTrial) (found *cause, mayBeOther b
 	}
 	sparing := func(b border) tried { return s.try(&SyncTrial{border: b, durable: s.durable, until: v.until}) }
 	lossless := sparing(border{loss: suspects[len(suspects)-1].loss, upTo: allCalls})
-	if !lossless.hasVerdict || lossless.has(v) {
+	s.lossless = lossless
+	if !lossless.hasVerdict || s.needsNoLoss(v) {
 		return nil, lossless.hasVerdict
 	}
 	passes := func(b border) bool {
@@ -177,10 +179,19 @@ func (s *syncSearch) find(v Shown, trace *SyncTrial) (found *cause, mayBeOther b
 	return found, false
 }
 
+// needsNoLoss reports whether the last trial without a loss has a violation. For a known crash, a new crash of that server is
+// enough: no sync keeps it alive.
+func (s *syncSearch) needsNoLoss(v Shown) bool {
+	replaces := func(o Shown) bool { return o.at <= v.at && s.run.replacesCrash(o, v) }
+	return s.lossless.has(v) || s.run.isKnown(v.Violation) && slices.ContainsFunc(s.lossless.shows, replaces)
+}
+
 // findFirst returns the cause of the first violation that a loss has caused, or nil. trace may be nil.
 func (s *syncSearch) findFirst(shows []Shown, trace *SyncTrial) *cause {
+	s.lossless = tried{}
 	for _, v := range shows[:min(len(shows), mostTargets)] {
-		if s.run.lossesBefore(v) == 0 && s.durable == nil {
+		isSettled := slices.Contains(s.run.leads().Settled, names.Listed(v.Identity()))
+		if (isSettled || s.run.lossesBefore(v) == 0) && s.durable == nil || s.needsNoLoss(v) {
 			continue
 		}
 		if trace == nil || trace.until < v.at {
@@ -312,7 +323,7 @@ func (r *Run) addCauses() error {
 	s := r.newSyncSearch()
 	s.config.EarlyEnd, s.config.Expected = r.EndsEarly, nil
 	s.isDeciding = s.isDeciding || r.isCovered
-	e, err := s.once(func() experiment { return s.explain(r.Date(o.Violations)) })
+	e, err := s.once(fmt.Sprint(r.leads().Known, r.leads().Settled), func() experiment { return s.explain(r.Date(o.Violations)) })
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ package experiments
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"raftsim/checker"
@@ -43,7 +44,8 @@ func (t *HoldTrial) DelayOf(round uint32) time.Duration {
 // holdSearch makes the trials for one violation.
 type holdSearch struct {
 	series
-	target Shown
+	target   Shown
+	isSought bool // see Run.isSought
 }
 
 // NameRace adds the race to the violations that need a hold. One run seldom has two races, so only its first violation gets trials.
@@ -58,17 +60,32 @@ func (r *Run) NameRace() error {
 	if first < 0 || !r.lacksCause() {
 		return nil
 	}
-	s := &holdSearch{series: r.newSeries("looking for a race", mostHoldTrials, trialSteps), target: all[first]}
+	isSought := slices.ContainsFunc(all[first:], r.hasSoughtRace)
+	mayGetName := func(v Shown) bool {
+		return mayBeRace(v) && !names.NamesCode(v.Violation) && r.isUnexplained(v.Violation)
+	}
+	if !isSought && !r.isUnexplained(all[first].Violation) && !slices.ContainsFunc(all, mayGetName) {
+		return nil
+	}
+	s := &holdSearch{series: r.newSeries("looking for a race", mostHoldTrials, trialSteps), target: all[first], isSought: isSought}
 	s.config.Expected = nil
-	e, err := s.once(func() (e experiment) {
+	e, err := s.once(strconv.FormatBool(isSought), func() (e experiment) {
 		e.race, e.caused = s.find(all)
 		return e
 	})
 	for _, i := range e.caused {
-		names.SetRace(&o.Violations[i], e.race)
+		if v := &o.Violations[i]; !r.followsCrash(*v) || r.isSought(*v, blameRace(e.race)) {
+			names.SetRace(v, e.race)
+		}
 	}
 	return err
 }
+
+func (r *Run) hasSoughtRace(v Shown) bool {
+	return slices.ContainsFunc(r.heldBefore(v), func(held *holds.Goroutine) bool { return r.isSought(v.Violation, blameRace(raceOf(held))) })
+}
+
+func blameRace(race checker.Race) blame { return func(v *checker.Violation) { names.SetRace(v, race) } }
 
 // heldBefore returns the first goroutine of each hold before a violation.
 func (r *Run) heldBefore(v Shown) (all []*holds.Goroutine) {
@@ -93,6 +110,9 @@ func (s *holdSearch) find(all []Shown) (race checker.Race, caused []int) {
 		without = s.try(suspects[0], nil, 0)
 	}
 	if !without.hasVerdict || s.fails(without) {
+		return race, nil
+	}
+	if !s.isSought && !s.run.isComparable(without, s.target) {
 		return race, nil
 	}
 	needed := s.fewest(suspects)

@@ -35,6 +35,7 @@ type Run struct {
 	Trace       *SyncTrial // has the calls that these have lost, which saves a trial; may be nil
 	LostFiles   LostFiles
 	Held        []*holds.Goroutine
+	Restarts    []Restart
 	TimeJumps   int
 	Skipped     time.Duration // by those jumps
 
@@ -70,6 +71,7 @@ type Result struct {
 	Outcome   *contract.Outcome
 	Shown     []Shown
 	Outlasted faults.Side // the servers that were killed at the end of a grace time
+	Restarts  []Restart
 }
 
 // Shown is a violation of a run or a trial.
@@ -190,6 +192,7 @@ type tried struct {
 	shows      []Shown
 	hasVerdict bool
 	outlasted  faults.Side
+	restarts   []Restart
 }
 
 // repeat makes a trial. Beyond the bounds, or after an error, that shows nothing and has no verdict.
@@ -212,7 +215,7 @@ func (s *series) repeat(change Change) tried {
 		return t
 	}
 	s.stepsLeft -= int64(res.Outcome.Steps)
-	t.shows, t.hasVerdict, t.outlasted = res.Shown, hasVerdict(res.Outcome), res.Outlasted
+	t.shows, t.hasVerdict, t.outlasted, t.restarts = res.Shown, hasVerdict(res.Outcome), res.Outlasted, res.Restarts
 	return t
 }
 

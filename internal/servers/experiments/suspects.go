@@ -42,7 +42,7 @@ func (r *Run) trySuspects() error {
 		return nil
 	}
 	leads := r.leads()
-	failures := slices.DeleteFunc(r.Date(r.Outcome.Violations), func(v Shown) bool { return slices.Contains(leads.Known, names.Listed(v.Identity())) })
+	failures := slices.DeleteFunc(r.Date(r.Outcome.Violations), func(v Shown) bool { return r.isKnown(v.Violation) })
 	slices.SortStableFunc(failures, func(a, b Shown) int { return cmp.Compare(a.at, b.at) })
 	r.isCovered = len(failures) == 0
 	most := 1 + len(leads.Listed) + len(leads.Shown) + mostKills
@@ -210,7 +210,7 @@ func (s *suspectSearch) blameOfFault(e names.Entry, v Shown) blame {
 	}
 	for _, held := range slices.Backward(s.run.heldBefore(v)) {
 		if names.Race(held.Gap.Function()) == e.Finding {
-			return func(v *checker.Violation) { names.SetRace(v, raceOf(held)) }
+			return blameRace(raceOf(held))
 		}
 	}
 	return nil

@@ -5,7 +5,9 @@ package experiments
 // (placebos.go) move the clocks of these faults by some milliseconds.
 
 import (
+	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"raftsim/checker"
@@ -32,41 +34,62 @@ type clockSearch struct {
 	results map[ClockTrial]tried
 }
 
-// nameByClocks renames the violations that need a wrong clock.
+// nameByClocks renames the violations that need a wrong clock. A crash only gets the remark, because its name says which code is wrong.
 func (r *Run) nameByClocks() error {
 	o := r.Outcome
 	if !r.HadWrongClock || !r.lacksCause() {
 		return nil
 	}
+	var targets, sought []int
+	for i, v := range o.Violations {
+		switch {
+		case v.MissingSync != checker.MissingSync{} || names.IsOfLocks(v.Identity()):
+		case r.isSought(v, blameClocks):
+			targets, sought = append(targets, i), append(sought, i)
+		case r.isUnexplained(v):
+			targets = append(targets, i)
+		}
+	}
 	s := &clockSearch{series: r.newSeries("trying true clocks", mostPlaceboTrials+1, math.MaxInt64), results: map[ClockTrial]tried{}}
-	e, err := s.once(func() (e experiment) {
-		for i, v := range o.Violations {
-			hasCause := v.MissingSync != checker.MissingSync{} || names.IsOfLocks(v.Identity())
-			if !hasCause && s.needsWrongClock(Shown{Violation: v}) {
+	e, err := s.once(fmt.Sprint(targets, sought), func() (e experiment) {
+		all := r.Date(o.Violations)
+		for _, i := range targets {
+			if s.needsWrongClock(all[i], slices.Contains(sought, i)) {
 				e.caused = append(e.caused, i)
 			}
 		}
 		return e
 	})
 	for _, i := range e.caused {
-		blameClocks(&o.Violations[i])
+		if v := &o.Violations[i]; isCrash(*v) && !slices.Contains(sought, i) {
+			remarkOnClocks(v)
+		} else {
+			blameClocks(v)
+		}
 	}
 	return err
 }
 
 func blameClocks(v *checker.Violation) {
 	names.RenameByClock(v)
+	remarkOnClocks(v)
+}
+
+func remarkOnClocks(v *checker.Violation) {
 	v.Parts.OnCase += needsClock
 	v.Detail += needsClock
 }
 
-func (s *clockSearch) needsWrongClock(v Shown) bool {
+func (s *clockSearch) needsWrongClock(v Shown, isSought bool) bool {
 	passesWithout := func(placebo int) bool {
 		t := s.try(ClockTrial{areTrue: true, placebo: placebo})
 		return t.hasVerdict && !t.has(v)
 	}
 	failsWith := func(placebo int) bool { return s.try(ClockTrial{placebo: placebo}).has(v) }
-	return passesWithout(0) && outlastsPlacebos(passesWithout, failsWith)
+	if !passesWithout(0) {
+		return false
+	}
+	return (isSought || s.run.isComparable(s.try(ClockTrial{areTrue: true}), v)) && outlastsPlacebos(passesWithout, failsWith)
 }
 
 // try makes each trial once.

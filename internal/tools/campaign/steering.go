@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/further"
@@ -88,10 +89,13 @@ func (k *Known) hasSymptoms(scenario string, now time.Time) bool {
 
 // needsAllExperiments reports whether an entry covers causes that no single trial can take away.
 func (k *Known) needsAllExperiments(scenario string, now time.Time) bool {
-	return slices.ContainsFunc(k.entriesFor(scenario, now), func(e KnownEntry) bool {
-		isOfCauses := names.IsAbout(e.Rule, names.RuleMissingSync) || names.IsAbout(e.Rule, names.RuleRace) || names.NeedsClock(e.Finding)
-		return isOfCauses && !e.namesCause() || e.Detail != ""
-	})
+	return slices.ContainsFunc(k.entriesFor(scenario, now), func(e KnownEntry) bool { return e.isLoose() || e.Detail != "" })
+}
+
+// isLoose reports whether an entry covers causes, but does not name one.
+func (e *KnownEntry) isLoose() bool {
+	isOfCauses := names.IsAbout(e.Rule, names.RuleMissingSync) || names.IsAbout(e.Rule, names.RuleRace) || names.NeedsClock(e.Finding)
+	return isOfCauses && !e.namesCause()
 }
 
 // Leads returns what the list says about a failing run before its trials.
@@ -99,8 +103,21 @@ func (k *Known) Leads(scenario string, res *scenarios.Result) contract.Leads {
 	accepted, now := *res, time.Now()
 	k.Accept(scenario, &accepted, now)
 	leads := contract.Leads{Listed: k.causes(scenario, now)}
+	entries := k.entriesFor(scenario, now)
+	for _, e := range entries {
+		if e.isLoose() {
+			leads.Loose = append(leads.Loose, e.Named())
+		}
+	}
 	for _, v := range accepted.Known {
-		leads.Known = append(leads.Known, names.Listed(v.Identity()))
+		name := names.Listed(v.Identity())
+		leads.Known = append(leads.Known, name)
+		settles := func(e KnownEntry) bool {
+			return e.With != "" && e.Finding == "" && e.covers(scenario, v, accepted.Known)
+		}
+		if v.Property == checker.Liveness && slices.ContainsFunc(entries, settles) {
+			leads.Settled = append(leads.Settled, name)
+		}
 	}
 	return leads
 }
