@@ -86,12 +86,13 @@ func TestASuspectedSyncHidesNoBugOfTheRecovery(t *testing.T) {
 }
 
 func TestARunWithAnUntriedHangStillShowsAnotherBug(t *testing.T) {
-	s := systemOf(t, "stop:starts-poller later:exit")
+	s := systemOf(t, "later:exit stop:starts-poller")
 	cat := catalogueOf(t, s)
 	file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, 2*time.Second, "term-at n2 #0 = at 500ms for 100ms")))
 	if err != nil {
 		t.Fatal(err)
 	}
+	file.Case.Options.Run.EarlyEnd = false // the crash comes before the kill
 	shown := names.SteeredPast([]string{"LIVE/" + names.RuleNoExit + ": an endless wait in main.poll"})
 	r, trials := withLeads(t, cat, file.Case, contract.Leads{Shown: shown, SkipsShownHangs: true})
 	if r.Signature != "CRASH/program-ended" || !strings.Contains(r.Undecided, "got no trial") || trials != 0 {
