@@ -32,6 +32,9 @@ func (s *System) DelayLevel(seed uint64) int {
 func (s *System) Diagnose(c *scenarios.Case, res *scenarios.Result, stop sim.Stopper) (d summary.Diagnosis, alone *scenarios.Case) {
 	v := res.Violations[0]
 	e := s.newExperiment(v, slices.Concat(res.Violations, res.Known), stop)
+	if isOfRaft(v) {
+		return summary.Diagnosis{Class: summary.Rule, Test: v.Test}, e.narrowed(c)
+	}
 	if v.Limitations != "" && !v.Harm.Costly { // without the other tests, a run shows whose they are
 		t, alone := e.reproduce(c, trace{}, func(*trace) bool { return true })
 		if refusal := e.refusalIn(t.result); refusal != "" && e.failsInOtherSeeds(*cmp.Or(alone, c)) {

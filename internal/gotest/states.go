@@ -26,7 +26,6 @@ type states struct {
 	world      *world
 	checker    *reported.Checker
 	process    *reported.Process // of the current start
-	firstTest  int               // of that start, in world.begun
 	results    int               // of that start, at the last report
 	endedEarly bool
 }
@@ -48,7 +47,7 @@ func (w *world) newStates() *states {
 func (s *states) startAgain() {
 	if s != nil {
 		s.process.End()
-		s.process, s.firstTest, s.results = s.checker.Process(reported.Machine{}), len(s.world.begun), 0
+		s.process, s.results = s.checker.Process(reported.Machine{}), 0
 	}
 }
 
@@ -65,16 +64,11 @@ func (s *states) take(r native.StateReport) {
 	s.process.Take(reported.Report{Message: r.Message, Cluster: r.Cluster, Where: r.Where, Test: func() string { return s.testOf(r) }})
 }
 
-// testOf names a subtest only if it runs alone.
 func (s *states) testOf(r native.StateReport) string {
-	begun := s.world.begun[s.firstTest:]
-	if r.Test < 1 || r.Test > len(begun) {
-		return ""
+	if tests := s.world.output.owners.tests; r.Owner >= 1 && r.Owner <= len(tests) {
+		return tests[r.Owner-1]
 	}
-	if current := s.world.output.current(); topLevel(current) == begun[r.Test-1] {
-		return current
-	}
-	return begun[r.Test-1]
+	return ""
 }
 
 func (s *states) found(v checker.Violation) {
@@ -91,10 +85,12 @@ func (s *states) found(v checker.Violation) {
 	w.tell("!", v.Signature()+": "+v.Detail)
 	before := w.stage.Findings.Total()
 	w.find(v, v.Detail, "")
-	isExpected := w.config.Expected != nil && w.config.Expected.Has(v)
+	if w.config.Expected != nil && w.config.Expected.Has(v) { // a replay knows no list, and must also come to a later violation
+		w.config.EarlyEnd = false
+	}
 	isSettled := w.stage.Findings.Total() > before && len(w.restarts.doubts) == 0
-	if w.config.EarlyEnd && isSettled && !isExpected {
-		s.endedEarly = true
+	if isSettled && (w.config.EarlyEnd || w.flags.FailFast) {
+		s.endedEarly = w.config.EarlyEnd
 		w.stage.End()
 	}
 }

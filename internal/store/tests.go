@@ -14,7 +14,8 @@ const ruleOfHang = "BOUND/run-without-end"
 
 // noteTests takes the sightings of a night, and sets the tests that can show the finding.
 func (t *track) noteTests(sights []sight) {
-	if !strings.HasPrefix(t.Rule, "TEST/") && t.Rule != ruleOfHang {
+	namesTest := slices.ContainsFunc(sights, func(s sight) bool { return s.Test != "" }) // as a reported state does
+	if !strings.HasPrefix(t.Rule, "TEST/") && t.Rule != ruleOfHang && !namesTest {
 		return
 	}
 	tests := map[string][]string{}

@@ -258,7 +258,7 @@ type FindingReport struct {
 	Scenarios []PlaceReport      `json:"scenarios"`      // all in which it occurred, in the order of their first runs
 	Also      []CountedFinding   `json:"also,omitempty"` // the other violations of its runs
 
-	// These are for Go tests. Class is crash, order, unsettled, clock, timing or always.
+	// These are for Go tests. Class is rule, crash, order, unsettled, clock, timing or always.
 	Class  string `json:"class,omitempty"`
 	Reason string `json:"class_reason,omitempty"`
 	Wait   string `json:"wait,omitempty"`  // the sleep or timeout of the class timing

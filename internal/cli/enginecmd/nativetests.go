@@ -121,7 +121,7 @@ func (t *testCommand) campaignSettings() subject.Campaign {
 	c.MaxInconclusive = sim.Ratio{Num: 999_999, Den: 1_000_000}
 	c.Quiet = t.json // readers of these events take each line on stderr for an error
 	if t.flags.FailFast {
-		c.StopAt = []string{"TEST"}
+		c.StopAt = []string{"TEST", "ES", "LAO", "LM", "LC", "SMS", "DUR"} // the others are of reported states
 	}
 	return c
 }

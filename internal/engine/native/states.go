@@ -12,7 +12,7 @@ import (
 type StateReport struct {
 	Message []byte
 	Cluster int // of its goroutine, or 0
-	Test    int // the top-level test from which that goroutine descends, from 1; or 0
+	Owner   int // of that goroutine, as Scheduler.Owns has numbered it; or 0
 	process *Process
 }
 
@@ -26,7 +26,7 @@ func (p *Process) takeState(c *call) {
 			p.stateCallers = append(p.stateCallers, uint64(word(c.in[0], i)))
 		}
 	default:
-		p.config.States(StateReport{Message: c.in[0], Cluster: c.int(3), Test: c.int(4), process: p})
+		p.config.States(StateReport{Message: c.in[0], Cluster: c.int(3), Owner: c.int(4), process: p})
 	}
 }
 

@@ -25,10 +25,13 @@ func (*Mutex) SimUse(cluster int)          { simUseCluster(cluster) }
 `
 
 // addStates lets Unlock report the state of a Raft. Other programs do not get these changes, which would move their code.
-func (l *library) addStates() {
+func (l *library) addStates(isTest bool) {
 	const mutex, readWrite, random = "internal/sync/mutex.go", "sync/rwmutex.go", "runtime/simrandom.go"
 	const atUnlock = "simAtUnlock(report *func())"
 	l.files["runtime/simstates.go"] = textOf("states.go") + fmt.Sprintf("\nconst simStateCallers, simState = %d, %d\n", abi.SimStateCallers, abi.SimState)
+	if !isTest {
+		l.replace(change{"runtime/simstates.go", "uintptr(s.owner)", "0"})
+	}
 	l.declare("simstates.go", []string{"internal/sync"}, atUnlock)
 	l.declare("simstates.go", []string{"sync"}, atUnlock, "simRunAside(f func())", "simSendState(message []byte)", "simNextNumber() int", "simUseCluster(cluster int)")
 	l.files["sync/simstates.go"] += methodsOfMutex

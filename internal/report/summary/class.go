@@ -5,7 +5,8 @@ type Class uint8
 
 // These are all classes.
 const (
-	Crash     Class = iota + 1 // each failure that is not an assertion
+	Rule      Class = iota + 1 // a state that a Raft has reported breaks a rule
+	Crash                      // each other failure that is not an assertion
 	Order                      // it needs no long delay, or only that a goroutine is overtaken
 	Unsettled                  // the experiments have shown no other class
 	Clock                      // code reads the clock during delays, or they outlast a timer of the tested code
@@ -15,6 +16,7 @@ const (
 )
 
 var classes = [...]struct{ name, heading string }{
+	Rule:      {"rule", "Violations of Raft's rules"},
 	Crash:     {"crash", "Panics, data races, deadlocks and exits"},
 	Order:     {"order", "Failures that need only an order of goroutines, or random inputs"},
 	Unsettled: {"unsettled", "Failures that the experiments could not settle"},
@@ -32,7 +34,7 @@ type Diagnosis struct {
 	Class  Class
 	Test   string // it may be ""
 	Wait   string // for Timing: the place of the sleep or timeout
-	Reason string // for people; "" for Crash
+	Reason string // for people; "" for Rule and Crash
 
 	IsCutShort bool // the experiments have not come to their end, so the class may be another one
 }

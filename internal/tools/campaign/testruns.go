@@ -191,12 +191,12 @@ func (r *testRuns) run(only string, without []string, limit time.Duration) resul
 	r.used = func() time.Duration { return time.Since(began) }
 	r.worker.since.Store(int64(t.awake.at(time.Now())))
 	res, err := protect(func() (*scenarios.Result, error) {
-		made, err := Case(c.Catalogue, r.scenario, r.seed, c.Set)
+		made, err := Case(c.Catalogue, r.scenario, r.seed, c.options(r.scenario))
 		if err != nil {
 			return nil, &caseError{err}
 		}
 		selectorOf(c.Catalogue, r.scenario).SelectTests(made, only, without)
-		return r.runner.Run(made, scenarios.RunOptions{Stop: r})
+		return r.runner.Run(made, scenarios.RunOptions{Stop: r, Expected: knownIn{t, Run{Scenario: r.scenario, Seed: r.seed}}})
 	})
 	if stopped, ok := errors.AsType[*sim.StoppedError](err); ok && r.hangs {
 		err = hangOf(stopped, c.Hang)
