@@ -192,7 +192,7 @@ func (s *server) glimpse(st *state) (field uint64, err error) {
 	if field == 0 {
 		s.ballot = s.nextBallot(s.ballot, st, 0)
 	}
-	c.HardState(s.node, st.term, 0)
+	c.HardState(s.node, st.term, s.nextBallot(s.ballot, st, 0).granted)
 	isInstalled, err := s.takeLog(st)
 	if err != nil {
 		return 0, err

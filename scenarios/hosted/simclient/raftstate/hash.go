@@ -11,6 +11,7 @@ import (
 // the fields that are not exported, treats a struct like a map, and gives all empty values the hash 0.
 type hasher struct {
 	fields map[reflect.Type][]uint64 // the hashes of their names; 0 for a field that does not count
+	text   []byte                    // saves an allocation for each string
 }
 
 // deepest ends a cycle of pointers.
@@ -37,7 +38,7 @@ func (h *hasher) of(v reflect.Value, depth int) (hash uint64) {
 	case reflect.Float32, reflect.Float64:
 		return ofNumber(v.Float())
 	case reflect.String:
-		return ofText(v.String())
+		return h.ofText(v.String())
 	case reflect.Ptr, reflect.Interface:
 		return h.of(v.Elem(), depth)
 	case reflect.Slice, reflect.Array:
@@ -73,7 +74,7 @@ func (h *hasher) fieldsOf(t reflect.Type) []uint64 {
 			name = field.Name
 		}
 		if field.PkgPath == "" && name != "-" {
-			names[i] = ofText(name)
+			names[i] = h.ofText(name)
 		}
 	}
 	if h.fields == nil {
@@ -90,7 +91,10 @@ func ofNumber(n float64) uint64 {
 	return math.Float64bits(n)
 }
 
-func ofText(s string) uint64 { return uint64(crc32.ChecksumIEEE([]byte(s))) }
+func (h *hasher) ofText(s string) uint64 {
+	h.text = append(h.text[:0], s...)
+	return uint64(crc32.ChecksumIEEE(h.text))
+}
 
 // pair returns 0 for an empty value, which an encoder may leave out.
 func pair(key, value uint64) uint64 {

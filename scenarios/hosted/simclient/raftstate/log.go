@@ -57,8 +57,9 @@ func (l *logCopy) firstChange(s *State) int {
 		term, _ := s.Entry(index)
 		return term != l.at(index).term
 	}
-	for i := l.last(); i > l.base && i > l.commit; i-- { // a state machine may change the commands that it has applied
-		if term, command := s.Entry(i); term == l.at(i).term && (i <= s.Commit || l.hasher.sum(command) == l.at(i).hash) {
+	for i := l.last(); i > l.base && i > l.commit; i-- {
+		mayBeApplied := i <= s.Commit // a state machine may change such a command
+		if term, command := s.Entry(i); term == l.at(i).term && (mayBeApplied || l.hasher.sum(command) == l.at(i).hash) {
 			break
 		}
 		first = i

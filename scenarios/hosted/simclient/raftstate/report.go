@@ -2,7 +2,6 @@ package raftstate
 
 import (
 	"bytes"
-	"encoding/binary"
 	"fmt"
 	"reflect"
 	"sort"
@@ -40,9 +39,14 @@ const (
 
 type message []byte
 
+// number adds a varint of package binary.
 func (m message) number(n int) message {
-	var room [binary.MaxVarintLen64]byte
-	return append(m, room[:binary.PutVarint(room[:], int64(n))]...)
+	const more = 0x80
+	bits := uint64(n)<<1 ^ uint64(int64(n)>>63)
+	for ; bits >= more; bits >>= 7 {
+		m = append(m, byte(bits)|more)
+	}
+	return append(m, byte(bits))
 }
 
 func (m message) text(s string) message { return append(m.number(len(s)), s...) }
@@ -59,30 +63,31 @@ func (m message) names(ids interface{}) message {
 	if ids == nil {
 		return m.number(0)
 	}
-	var names []string
 	switch list := reflect.ValueOf(ids); list.Kind() {
 	case reflect.Map:
+		var names []string
 		for _, key := range list.MapKeys() {
-			names = append(names, nameOf(key.Interface()))
+			names = append(names, textOf(key))
 		}
+		sort.Strings(names) // another order would look like a change
+		return m.names(names)
 	case reflect.Slice, reflect.Array:
+		m = m.number(list.Len())
 		for i := 0; i < list.Len(); i++ {
-			names = append(names, nameOf(list.Index(i).Interface()))
+			m = m.text(textOf(list.Index(i)))
 		}
-	default:
-		panic(fmt.Sprintf("the voters are a %T: they must be a slice of IDs, or a map with IDs as its keys", ids))
+		return m
 	}
-	sort.Strings(names)
-	m = m.number(len(names))
-	for _, name := range names {
-		m = m.text(name)
-	}
-	return m
+	panic(fmt.Sprintf("the voters are a %T: they must be a slice of IDs, or a map with IDs as its keys", ids))
 }
 
 // nameOf returns the text of an ID, or "" for nil.
-func nameOf(id interface{}) string {
-	switch v := reflect.Indirect(reflect.ValueOf(id)); v.Kind() {
+func nameOf(id interface{}) string { return textOf(reflect.ValueOf(id)) }
+
+func textOf(v reflect.Value) string {
+	switch v.Kind() {
+	case reflect.Ptr, reflect.Interface:
+		return textOf(v.Elem())
 	case reflect.Invalid:
 		return ""
 	case reflect.String:
