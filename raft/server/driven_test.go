@@ -81,6 +81,7 @@ func TestSnapshotBeyondCommitOfRaft(t *testing.T) {
 type hasty struct {
 	follower
 	driver *Driver
+	log    [1]raft.Entry
 }
 
 func (h *hasty) Flush() State {
@@ -90,10 +91,11 @@ func (h *hasty) Compact(raft.SnapshotMeta) {}
 
 func (h *hasty) Tick() {
 	h.last++
-	h.driver.Write([]raft.Entry{{Index: h.last, Term: 1}})
+	h.log[0] = raft.Entry{Index: h.last, Term: 1}
+	h.driver.Write(h.log[:])
 	m := raft.Message{Type: raft.MsgSnap, From: 1, To: 2, Term: 1, Index: h.last, LogTerm: 1}
 	if h.last == 1 {
-		m.Type = raft.MsgApp
+		m.Type, m.Index, m.LogTerm, m.Entries = raft.MsgApp, 0, 0, h.log[:]
 	}
 	h.driver.Send(m)
 }
@@ -109,8 +111,12 @@ func TestLeaderWhoseSnapshotsAreAheadOfTheirData(t *testing.T) {
 	tick := func(want raft.MessageType, wantsSnapshot bool) {
 		t.Helper()
 		core.Tick(core.Deadline())
-		if rd := core.Ready(); len(rd.Dependent) != 1 || rd.Dependent[0].Type != want || rd.WantsSnapshot != wantsSnapshot {
+		rd := core.Ready()
+		if len(rd.Dependent) != 1 || rd.Dependent[0].Type != want || rd.WantsSnapshot != wantsSnapshot {
 			t.Fatalf("%+v, want one %v", rd, want)
+		}
+		if m := rd.Dependent[0]; want == raft.MsgApp && m.Entries[0].Index != 1 {
+			t.Errorf("the append has changed with the Raft's log: %+v", m)
 		}
 	}
 	tick(raft.MsgApp, false)

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"bytes"
 	"cmp"
 
 	"raftsim/raft"
@@ -28,6 +29,7 @@ func (d *Driver) prepare(m *raft.Message) bool {
 	switch {
 	case m.Type != raft.MsgSnap:
 		p.lastRequest = *m
+		p.lastRequest.Entries, p.lastRequest.Data = cloneEntries(m.Entries), bytes.Clone(m.Data) // a Raft may shorten its log in place
 	case d.addSnapshot(m, p):
 	case d.isTicking && p.lastRequest.Term == m.Term:
 		*m = p.lastRequest
