@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"raftsim/checker"
+	"raftsim/internal/run/seedflags"
 	"raftsim/scenarios"
 )
 
@@ -81,6 +82,9 @@ func (s *sightings) write(c *Config, k Kept) (file, own string, err error) {
 			own = ""
 		}
 		text, err := k.Written.Text(c.Catalogue, path, c.hints(k.Scenario))
+		if err == nil && own == "" && isPartial(k.Result) {
+			return finalForm(c.Catalogue, path, text), nil
+		}
 		if err != nil || at < 0 {
 			return text, err
 		}
@@ -88,6 +92,22 @@ func (s *sightings) write(c *Config, k Kept) (file, own string, err error) {
 		return text, WriteFile(path, text, true)
 	})
 	return file, own, err
+}
+
+// finalForm returns the file at path if an earlier campaign has ended the same run with that finding, and otherwise the first form.
+// The keeper will take that file, so a first form beside it would stay for ever.
+func finalForm(cat *scenarios.Catalogue, path string, first []byte) []byte {
+	text, _ := os.ReadFile(path) // an error leaves no seed file
+	earlier, errOfEarlier := cat.ParseSeedFile(path, text)
+	now, errOfFirst := cat.ParseSeedFile(path, first)
+	if errOfEarlier != nil || errOfFirst != nil {
+		return first
+	}
+	isSameBuild := earlier.Expect.Program == now.Expect.Program && slices.Equal(seedflags.Read(string(text)), seedflags.Read(string(first)))
+	if isSameBuild && earlier.Expect.Identity == now.Expect.Identity {
+		return text
+	}
+	return first
 }
 
 // note adds the violations of a result to those of its run.
