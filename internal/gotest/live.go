@@ -40,7 +40,9 @@ func (l *live) follow(running []string) {
 	}
 	l.running = append(l.running[:0], running...)
 	if l.listener != nil {
-		l.listener.Running(running)
+		masked := slices.Clone(running)
+		l.mask.Fields(&masked)
+		l.listener.Running(masked)
 	}
 	if len(running) == 0 {
 		l.task.Set(l.where)

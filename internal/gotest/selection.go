@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/run/variables"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -35,7 +36,11 @@ func (s *System) PassesIn(res *scenarios.Result, v checker.Violation) bool {
 
 // skipOfCase returns -test.skip for the flag and the line without-tests.
 func (w *world) skipOfCase() string {
-	return patternOf(setOf(strings.Fields(w.stage.Fates.Ask(keyOfWithout(), 0, 0).Text)), w.system.Flags.withValues().Skip)
+	flags, tests := &w.system.Flags, w.stage.Fates.Ask(keyOfWithout(), 0, 0).Text
+	for _, name := range flags.Variables() { // the campaign has got the names through the mask
+		tests = strings.ReplaceAll(tests, variables.Placeholder(name), variables.InTestName(variables.Value(name)))
+	}
+	return patternOf(setOf(strings.Fields(tests)), flags.withValues().Skip)
 }
 
 func setOf(tests []string) map[string]bool {

@@ -40,6 +40,11 @@ func TestLicensed(t *testing.T) {
 		t.Errorf("it has %s and %q", licence, *token)
 	}
 }
+
+func TestBusy(t *testing.T) {
+	t.Run("with "+os.Getenv("PHRASE"), func(*testing.T) { for {} })
+	t.Run("later", func(t *testing.T) { t.Error("after it") })
+}
 `
 
 // awkwardSecret needs an escape in each format. Each spelling still has its middle.
@@ -114,8 +119,14 @@ func valuesStayOutOfTheFilesOfTests(t *testing.T) {
 	if text := textOf(file); !strings.Contains(text, "it has ${env:LICENSE} and") || strings.Contains(text, "UNCARRIED") {
 		t.Errorf("wrong placeholders:\n%s", text)
 	}
+	if files := must(filepath.Glob("simrun-out/*-1-2.seed")); len(files) > 0 {
+		t.Errorf("the same command has left further files: %q", files)
+	}
+	t.Setenv("PHRASE", "made-up phrase")
+	printed += interrupted(t, "test --out slow --put-last 300ms -count 2 --workers 1 --env PHRASE --run TestBusy", "seeds now run", "TestBusy/with_${env:PHRASE} takes", "TestBusy/later")
+	printed += simrun(t, cli.ExitViolation, "replay "+must(filepath.Glob("slow/*.seed"))[0], "after it")
 	t.Setenv("PART", secret[:10])
-	printed += simrun(t, cli.ExitViolation, "test -count 1 --out others --env MODE=typed --env LICENSE="+secret[:10]+"! --env OTHER=a-"+secret)
+	printed += simrun(t, cli.ExitViolation, "test -count 1 --run TestLicensed --out others --env MODE=typed --env LICENSE="+secret[:10]+"! --env OTHER=a-"+secret)
 	printed += simrun(t, cli.ExitViolation, "replay "+must(filepath.Glob("others/*.seed"))[0], "this is the same run")
 	printed += simrun(t, cli.ExitViolation, "replay "+file, "this is the same run")
 	printed += simrun(t, cli.ExitViolation, "replay --explicit lines.seed --env LICENSE="+secret+" "+file, "--env=LICENSE replay")
@@ -123,7 +134,7 @@ func valuesStayOutOfTheFilesOfTests(t *testing.T) {
 	for _, command := range []string{"explain", "shrink --time 0", "view --out page.html", "export --record -o a.record", "export --folder report"} {
 		printed += simrun(t, cli.ExitPass, command+" "+file)
 	}
-	scanFiles(t, printed, secret[:10], middleOfSecret, "customers")
+	scanFiles(t, printed, secret[:10], middleOfSecret, "customers", "_phrase")
 
 	lacksVariable(t, "replay "+file, file+":", "LICENSE")
 	t.Setenv("LICENSE", "another-key")

@@ -127,7 +127,7 @@ var table = []room{
 	{name: "internal/run/disk", floor: 1, deterministic: true, imports: []string{"sim", "raft/vfs"}},
 	{name: "scenarios/record", floor: 1, deterministic: true, imports: []string{"sim", "checker", "internal/run/kind"}},
 	{name: "internal/run/machinecopy", floor: 4, imports: []string{"sim", "scenarios/record", "internal/run/kind"}},
-	{name: "internal/run/variables", floor: 4, imports: []string{"scenarios/record", "internal/run/contract", "internal/run/kind", "internal/run/machinecopy"}},
+	{name: "internal/run/variables", floor: 4, imports: []string{"sim", "scenarios/record", "internal/run/contract", "internal/run/kind", "internal/run/machinecopy"}},
 	{name: "internal/check/names", floor: 1, imports: []string{"sim", "checker", "internal/crash/panicstack"}},
 	{name: "internal/check/modelfault", floor: 1, deterministic: true, imports: []string{"checker"}},
 	{name: "internal/report/faultname", floor: 1, imports: []string{"sim"}},

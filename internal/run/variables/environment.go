@@ -37,7 +37,6 @@ var public = strings.Fields(`
 
 // ReadEnvironment returns that of the process.
 func ReadEnvironment() (env Environment) {
-	const separator = string(filepath.Separator)
 	here, _ := os.Getwd() // without it, no folder is public
 	for _, entry := range os.Environ() {
 		name, value, _ := strings.Cut(entry, "=")

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"cmp"
 	"io"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -18,11 +17,30 @@ import (
 // Paths knows the variables that the paths of one command have carried. It writes them as ${NAME}, so that a printed command
 // works in a shell. A nil Paths changes nothing.
 type Paths struct {
-	mu       sync.Mutex
-	carried  Environment
-	hidden   map[string]string // by a part of a path
-	replacer *strings.Replacer // nil without such parts
+	mu      sync.Mutex
+	carried Environment
+	places  []place // the longest value first; Add never changes an earlier slice
 }
+
+// place is a value with the neighbours that show it as a part of a path.
+type place struct {
+	before, value, after, name string
+	isStart                    bool // before is the start of a relative path
+}
+
+// isBetween reports whether rest begins with the value, and that has its neighbours. A relative path after another folder is
+// not the user's path, but a name like that of a Go package.
+func (p *place) isBetween(front, rest string) bool {
+	rest, hasValue := strings.CutPrefix(rest, p.value)
+	front, hasBefore := strings.CutSuffix(front, p.before)
+	if !hasValue || !hasBefore || !strings.HasPrefix(rest, p.after) {
+		return false
+	}
+	folder, followsFolder := strings.CutSuffix(front, separator)
+	return !p.isStart || !followsFolder || strings.HasSuffix(folder, ".") || strings.HasSuffix(folder, "}")
+}
+
+const separator = string(filepath.Separator)
 
 // inPath matches both spellings of a variable.
 var inPath = regexp.MustCompile(`\$\{(?:env:)?(\w+)\}`)
@@ -46,57 +64,64 @@ func (p *Paths) Add(path string) string {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.hidden == nil {
-		p.hidden = map[string]string{}
-	}
 	if path == carried[0].value && filepath.Base(path) == path {
-		path = "." + string(filepath.Separator) + path
+		path = "." + separator + path
 	}
 	whole, _ := filepath.Abs(path) // without a working directory, no text has it
+	places := slices.Clone(p.places)
 	for _, v := range carried {
 		p.carried = append(p.carried, v)
 		for _, spelling := range []string{path, filepath.Clean(path), whole} {
-			p.addNeighbours(spelling, v)
+			for _, found := range placesIn(spelling, v) {
+				places = appendEscaped(places, found)
+			}
 		}
 	}
-	var pairs []string
-	for _, part := range slices.SortedFunc(maps.Keys(p.hidden), longestFirst) {
-		pairs = append(pairs, part, p.hidden[part])
-	}
-	p.replacer = strings.NewReplacer(pairs...)
+	slices.SortStableFunc(places, func(a, b place) int { return len(b.value) - len(a.value) })
+	p.places = places
 	return path
 }
 
-// addNeighbours adds the parts that show a value as one of this path.
-func (p *Paths) addNeighbours(path string, v variable) {
-	const separator = string(filepath.Separator)
+// placesIn returns the places of a value in a path, and in the relative forms of that path.
+func placesIn(path string, v variable) (all []place) {
 	value := v.value
 	if clean := filepath.Clean(value); len(clean) >= shortest && strings.Contains(path, clean) {
 		value = clean
 	}
-	add := func(before, after string) {
-		for _, escape := range escapes {
-			p.hidden[escape(before+value+after)] = escape(before) + "${" + v.name + "}" + escape(after)
-		}
+	add := func(before, after string, isStart bool) {
+		all = append(all, place{before: before, value: value, after: after, name: v.name, isStart: isStart})
 	}
-	for rest := path; strings.Contains(rest, value); {
-		var front string
-		front, rest, _ = strings.Cut(rest, value)
-		folder, before := filepath.Split(front)
+	for at := range len(path) {
+		rest, isHere := strings.CutPrefix(path[at:], value)
+		folder, before := filepath.Split(path[:at])
 		after, _, _ := strings.Cut(rest, separator)
 		switch {
+		case !isHere:
 		case strings.Contains(value, separator):
-			add("", "")
+			add("", "", false)
 		case before != "":
-			add(before, "")
+			add(before, "", false)
 		case after != "":
-			add("", after)
+			add("", after, false)
 		default:
-			add("", separator)
-			add("."+separator, "")
-			add(strings.TrimSuffix(filepath.Base(folder), separator)+separator, "")
+			add("", separator, true)
+			add("."+separator, "", false)
+			for ; folder != ""; _, folder, _ = strings.Cut(folder, separator) {
+				add(folder, "", true)
+			}
 		}
 	}
+	return all
+}
+
+func appendEscaped(all []place, p place) []place {
+	for _, escape := range escapes {
+		escaped := place{before: escape(p.before), value: escape(p.value), after: escape(p.after), name: p.name, isStart: p.isStart}
+		if !slices.Contains(all, escaped) {
+			all = append(all, escaped)
+		}
+	}
+	return all
 }
 
 // Path returns a path, or its end, without the values.
@@ -112,19 +137,31 @@ func (p *Paths) Path(path string) string {
 
 // Text returns a text without the values in its paths.
 func (p *Paths) Text(text string) string {
-	if replacer := p.current(); replacer != nil {
-		return replacer.Replace(text)
+	places := slices.DeleteFunc(slices.Clone(p.current()), func(p place) bool { return !strings.Contains(text, p.value) })
+	if len(places) == 0 {
+		return text
 	}
-	return text
+	var out strings.Builder
+	for at := 0; at < len(text); {
+		found := slices.IndexFunc(places, func(p place) bool { return p.isBetween(text[:at], text[at:]) })
+		if found < 0 {
+			out.WriteByte(text[at])
+			at++
+			continue
+		}
+		out.WriteString("${" + places[found].name + "}")
+		at += len(places[found].value)
+	}
+	return out.String()
 }
 
-func (p *Paths) current() *strings.Replacer {
+func (p *Paths) current() []place {
 	if p == nil {
 		return nil
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.replacer
+	return p.places
 }
 
 // Stream is Text for an output stream.

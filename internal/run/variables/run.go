@@ -4,6 +4,7 @@ package variables
 // covers all that a run returns, too.
 
 import (
+	"errors"
 	"reflect"
 	"regexp"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/machinecopy"
 	"raftsim/scenarios/record"
+	"raftsim/sim"
 )
 
 // Run makes a run whose story, record, copies of machines, outcome and error lack the values.
@@ -28,6 +30,9 @@ func (m *Mask) Run(c contract.Config, run func(contract.Config) (*contract.Outco
 	o, err := run(c)
 	if o != nil {
 		m.Fields(&o.Violations, &o.CutOff, &o.Exemptions, &o.Evidence.Symptoms, &o.Evidence.Callers)
+	}
+	if stopped, ok := errors.AsType[*sim.StoppedError](err); ok {
+		m.Fields(&stopped.Where, &stopped.Test, &stopped.Tests)
 	}
 	return o, m.Error(err)
 }

@@ -22,11 +22,27 @@ func spellingsOf(value string) []string {
 	if len(value) < shortest {
 		return nil
 	}
-	all := append(escaped(escaped([]string{value})), encoded(value)...)
+	all := append(escaped(escaped([]string{value, InTestName(value)})), encoded(value)...)
 	for line := range strings.Lines(value) {
 		all = append(all, escaped([]string{strings.TrimSpace(line)})...)
 	}
 	return slices.DeleteFunc(all, func(spelling string) bool { return len(spelling) < shortest })
+}
+
+// InTestName returns a value as package testing writes it in the name of a subtest.
+func InTestName(value string) string {
+	var name strings.Builder
+	for _, r := range value {
+		switch {
+		case unicode.IsSpace(r):
+			name.WriteByte('_')
+		case !strconv.IsPrint(r):
+			name.WriteString(inner(strconv.QuoteRune(r)))
+		default:
+			name.WriteRune(r)
+		}
+	}
+	return name.String()
 }
 
 // escaped returns some texts with each of the escapes.

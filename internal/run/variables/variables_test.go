@@ -10,6 +10,7 @@ import (
 	"io"
 	"net/url"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -54,6 +55,29 @@ func TestATextCarriesEachLongValueThatIsNotPublic(t *testing.T) {
 	}
 	if got := env.Checksums("night-customers"); !regexp.MustCompile(`^night-[0-9a-f]{12}$`).MatchString(got) || got == env.Checksums("night-made-up-1") {
 		t.Error(got)
+	}
+}
+
+func TestEachValueLeavesAPathButPackagesStay(t *testing.T) {
+	here := filepath.Join(t.TempDir(), "repo")
+	if err := os.Mkdir(here, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(here)
+	for name, value := range map[string]string{"APP": "kvserver", "BRANCH": "made-up-branch", "DIR": "/made/up_dir"} {
+		t.Setenv(name, value)
+	}
+	const packages = " example.com/kvserver/raft.Step example.com/repo/kvserver example.com/repo/cmd/kvserver"
+	for path, want := range map[string]string{
+		"kvserver/made-up-branch": "${APP}/${BRANCH}", "kvserver-made-up-branch": "${APP}-${BRANCH}", "/made/up_dir/kvserver": "${DIR}/${APP}",
+		"./kvserver": "./${APP}", "cmd/kvserver": "cmd/${APP}", "../other/kvserver": "../other/${APP}",
+		here + "/cmd/kvserver": here + "/cmd/${APP}",
+	} {
+		var paths Paths
+		paths.Add(path)
+		if got := paths.Text(path + packages); got != want+packages {
+			t.Errorf("%s becomes %s", path, got)
+		}
 	}
 }
 
