@@ -246,7 +246,7 @@ func (n *Network) Send(from, to sim.ProcID, label Label, bytes []byte) {
 		return
 	}
 	var again, later int64
-	if n.asks[doubled] && !label.Once {
+	if n.asks[doubled] && (!label.Once || n.kernel.Fates().HasOverride(key.WithPurpose(PurposeDoubled))) {
 		again = n.askDelay(doubled, key, label)
 	}
 	if n.asks[late] {

@@ -331,6 +331,28 @@ func TestNamesDoNotDependOnFates(t *testing.T) {
 	}
 }
 
+// Random faults double every packet, but not one with Label.Once. A line of the case doubles that one, too.
+func TestOnlyALineDoublesAPacketThatIsSentOnce(t *testing.T) {
+	always := func(p sim.Purpose) sim.Noise {
+		if p != PurposeDoubled {
+			return sim.Noise{}
+		}
+		return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 1}, Draw: func(*sim.Words) sim.Value { return sim.Value{For: 1} }}
+	}
+	b := newBench(t, plain, sim.FatesConfig{Noisy: true, Noise: always}, "doubled n1>n2 app t3 #1 = 5ms")
+	for i, want := range []struct {
+		once     bool
+		arrivals int
+	}{{true, 1}, {true, 2}, {false, 2}} {
+		b.heard = nil
+		b.Send(1, 2, Label{Kind: 1, Epoch: 3, Once: want.once}, append(b.Buffer(), 'a'))
+		b.run(time.Duration(i+1) * time.Second)
+		if len(b.heard) != want.arrivals {
+			t.Errorf("packet #%d: heard %q, want %d arrivals", i, b.heard, want.arrivals)
+		}
+	}
+}
+
 // TestDownReceiver checks that a packet for a crashed process is counted and released.
 func TestDownReceiver(t *testing.T) {
 	b := newBench(t, plain, sim.FatesConfig{})

@@ -14,7 +14,7 @@ type Label struct {
 	Epoch uint64 // a term, or a client and its operation (sim.PairedEpoch)
 	Alias uint64 // the content, for recordings; no lookup uses it
 	Depth uint8  // the sender's count of the responses that have led to this packet; no key or digest has it
-	Once  bool   // the network does not double this packet
+	Once  bool   // only a line of the case doubles this packet, and random faults do not
 }
 
 // Packet is a packet that was sent. A doubled packet is one Packet that arrives twice. The network
@@ -46,6 +46,9 @@ func (n *Network) Packet(handle uint32) *Packet {
 
 // Changed reports whether the bytes of p have changed on the way.
 func (p *Packet) Changed() bool { return p.changed }
+
+// HasCopy reports whether p was doubled, and neither of its two arrivals has been released.
+func (p *Packet) HasCopy() bool { return p.refs > 1 }
 
 // refused reports whether the receiver refuses a packet because of its checksum.
 func (n *Network) refused(p *Packet) bool {

@@ -268,7 +268,7 @@ func (f *Fates) answer(p *purposeState, k Key, v *Value, at Time, alias uint64) 
 // must do nothing.
 func (f *Fates) Emit(d Disturbance) (Disturbance, bool) {
 	p := &f.purposes[d.Key.Purpose()]
-	if p.overridden && f.table.find(d.Key) >= 0 || p.closed || p.fault && Time(d.Value.At) >= f.closeAt {
+	if f.HasOverride(d.Key) || p.closed || p.fault && Time(d.Value.At) >= f.closeAt {
 		return d, false
 	}
 	if f.checkOnce {
@@ -309,6 +309,11 @@ func (f *Fates) CloseFaults() {
 // Overrides returns the overrides of the case, in their order there. The caller must not change
 // them.
 func (f *Fates) Overrides() []Disturbance { return f.overrides }
+
+// HasOverride reports whether a line of the case decides about a key.
+func (f *Fates) HasOverride(k Key) bool {
+	return f.purposes[k.Purpose()].overridden && f.table.find(k) >= 0
+}
 
 // Epochs appends the epochs for which the case overrides purpose p of process a, in ascending
 // order. It costs O(overrides).

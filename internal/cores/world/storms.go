@@ -24,8 +24,8 @@ import (
 //     Empty appends that answer acknowledgements help no catch-up, so they count whatever comes between them.
 //
 // The network must not cause a storm. Many correct leaders send again after each response while a follower is behind. Each
-// duplicate then begins one more loop, and duplicates of those would multiply the loops in each round trip. So the network
-// duplicates nothing on a link that is crowded with echoes, which it is long before it has a storm.
+// duplicate then begins one more loop, and duplicates of those would multiply the loops in each round trip. So random faults
+// duplicate nothing on a link that is crowded with echoes, which it is long before it has a storm. Lines of the case still do.
 //
 // The check is not a watcher, because it changes the course of a run.
 
