@@ -67,7 +67,7 @@ func conditions() map[string]string {
 
 		"BOUND/limit-exceeded":         judgedLimits + " The size of a snapshot counts too.",
 		"BOUND/needless-refusal":       onlyFirstEarly,
-		"BOUND/messages-without-need":  "The bound is 6 messages for each follower and each heartbeat interval, entry and read. " + whileUndisturbed + " " + onlyIfStrict,
+		"BOUND/messages-without-need":  "The bound is 6 messages for each follower and each heartbeat interval, entry and read. Each duplicate that the network makes allows one more, up to twice the bound. " + whileUndisturbed + " " + onlyIfStrict,
 		"BOUND/entries-sent-again":     "The bound is twice the data of the entries that the follower lacks. " + whileUndisturbed + " " + onlyIfStrict,
 		"BOUND/needless-snapshot":      onlyIfStrict,
 		"BOUND/appends-without-answer": onlyIfStrict,

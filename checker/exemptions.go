@@ -20,6 +20,7 @@ const (
 	ExemptSlowInFaults
 	ExemptLossyLinks
 	ExemptLossyForwarding
+	ExemptSharedRotation
 	ExemptSlowLeader
 	ExemptSlowAnswers
 	ExemptSlowSnapshots
@@ -32,7 +33,6 @@ const (
 	ExemptVoidLeases
 	ExemptWorkTakesTime
 	ExemptShortTimeout
-	ExemptDoubledMessages
 	ExemptChangingOptions
 	ExemptWaitsForDisk
 	ExemptUndecodedDisks
@@ -71,6 +71,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptSlowInFaults:     {"slow-in-faults", "progress during the faults", "the options, or a fault that lasts, can make responses slower than clients wait"},
 	ExemptLossyLinks:       {"lossy-links", "progress during the faults and deadlines of servers", "the network loses or delays most messages of a kind"},
 	ExemptLossyForwarding:  {"lossy-forwarding", "progress of one client during the faults", "the leader served others, and all links from this client's quorum to the leader lost messages"},
+	ExemptSharedRotation:   {"shared-rotation", "progress of one client", "the case has no line spread, and a load balancer kept the client from the leader"},
 	ExemptSlowLeader:       {"slow-leader", "a missing leader", "the options make links, disks or state machines too slow for heartbeats"},
 	ExemptSlowAnswers:      {"slow-answers", "progress after the faults", "the options make responses slower than clients wait"},
 	ExemptSlowSnapshots:    {"slow-snapshots", "progress after the faults", "a server got parts of a snapshot, which the options make take most of the last phase"},
@@ -83,7 +84,6 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptVoidLeases:       {"void-leases", "lease reads", "a clock exceeded its bound or stopped"},
 	ExemptWorkTakesTime:    {"work-takes-time", "deadlines of servers, their step-downs and the number of their messages", "cluster.apply_cost is set, or cluster.step_cost made their messages wait for too long"},
 	ExemptShortTimeout:     {"short-timeout", "needless step-downs and missing leases", "an election timeout or a lease lasts at most two heartbeats"},
-	ExemptDoubledMessages:  {"doubled-messages", "the number of messages", "the network doubles most of them"},
 	ExemptChangingOptions:  {"changing-options", "entries that one leader holds back", "it has restarted without cluster.parallel_append"},
 	ExemptWaitsForDisk:     {"waits-for-disk", "the heartbeats of a leader whose disk hangs", "the core does not declare AsyncWrites"},
 	ExemptUndecodedDisks:   {"undecoded-disks", "the bytes on disks", "run.decode_disks is off"},

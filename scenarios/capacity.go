@@ -42,7 +42,6 @@ func (o *Options) slowness() facts.Slowness {
 		Writes:    time.Duration(min(o.Cluster.MaxEntriesPerMessage, 1<<20))*entryBytes*o.Disk.SyncPerByte > election,
 		Applies:   batch > election,
 		Snapshots: o.snapshotTime() > half,
-		Doubled:   o.Network.Doubled.AboveHalf(),
 	}
 }
 

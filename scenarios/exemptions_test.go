@@ -50,7 +50,7 @@ var exemptRuns = []struct {
 	{"partitions", 70112, "cluster.pipeline=false", "slow-in-faults", true},
 	{"locks", 2, "cluster.chunk_bytes=1", "slow-in-faults slow-snapshots", false},
 	{"mixed", 1, "cluster.chunk_bytes=1 cluster.snapshot_entries=1 cluster.retain_entries=0", "slow-in-faults lossy-links slow-snapshots", true},
-	{"calm", 2, "run.window=10s network.doubled=1 network.doubled_delay=1ms", "doubled-messages", false},
+	{"calm", 2, "run.window=10s network.doubled=1 network.doubled_delay=1ms", "", false},
 	{"damage", 45, `cluster.memberships=["n1"]`, "short-faults majority-lost", false},
 	{"damage", 4, "cluster.max_applying=1 faults.ask_leaders=1000_x_1", "changing-members", false},
 	{"damage", 3, "cluster.max_inflight=1 cluster.max_entries_per_message=1 workload.retry_delay=1ns", "", true},
@@ -109,9 +109,9 @@ func TestRunsNameTheirExemptions(t *testing.T) {
 }
 
 // TestRunsEndAtAViolation uses selected-judges, and package world uses waits-for-disk, lost-reads, lossy-forwarding and
-// changing-options. The later exemptions are those of real servers and Go tests.
+// changing-options. Package progress uses shared-rotation. The later exemptions are those of real servers and Go tests.
 func TestEachExemptionOfRaftHasARun(t *testing.T) {
-	named := []string{"waits-for-disk", "selected-judges", "lost-reads", "lossy-forwarding", "changing-options"}
+	named := []string{"waits-for-disk", "selected-judges", "lost-reads", "lossy-forwarding", "changing-options", "shared-rotation"}
 	for _, tc := range exemptRuns {
 		if !tc.long {
 			named = append(named, strings.Fields(tc.want)...)

@@ -297,9 +297,14 @@ func (n *Server) SyncArrived(done disk.Completion) {
 }
 
 // PacketArrived is called before MessageArrived, with the time at which the message was sent.
-func (n *Server) PacketArrived(sent sim.Time) {
-	if n != nil && sent < n.watcher.calm.since {
+// hasCopy says that this is the first of two arrivals.
+func (n *Server) PacketArrived(sent sim.Time, hasCopy bool) {
+	switch {
+	case n == nil:
+	case sent < n.watcher.calm.since:
 		n.watcher.calm.earlier++
+	case hasCopy:
+		n.watcher.calm.doubled++
 	}
 }
 
@@ -673,6 +678,9 @@ func (f *Front) BeaconArrived(b *client.Beacon) {
 func (f *Front) RequestSent(to uint64, r *client.Request) {
 	if f != nil && !f.watcher.Config.NoRequests {
 		f.judgeBalancing(to, r)
+	}
+	if f != nil && f.sharesRotation {
+		f.watcher.progress.RequestRotated(to, r)
 	}
 }
 

@@ -16,6 +16,8 @@ import (
 //   - Each follower needs messages for each heartbeat interval, each entry and each read.
 //   - Each follower needs the data of each entry once.
 //   - A message that was sent before that time, or a copy of it, needs one answer when it arrives.
+//   - Each duplicate that the network has made of a later message may cause one answer. Only as many duplicates
+//     count as messages were needed, so that needless messages cannot raise their own bound without limit.
 //
 // Parts of snapshots do not count. The two rules do not apply while the membership changes, after a
 // clock has exceeded its bound, or if applying entries takes time.
@@ -25,8 +27,7 @@ const (
 	calmTimeouts = 8
 	// needMessages is the number of messages for one need of a follower. The leader sends at most two:
 	// a heartbeat and an append that asks for the end of the log, or an entry and the commit index. The
-	// follower answers both. The network may double some of them. Messages that arrive twice are
-	// answered twice, so twice as many are allowed if that happens to most of them.
+	// follower answers both. A third pair is allowed for an append that the leader repeats.
 	needMessages = 6
 	// needCopies is the number of times that a follower may get the data of an entry. A leader sends
 	// entries again if an append overtakes another one.
@@ -47,6 +48,7 @@ type calm struct {
 	term    uint64
 	since   sim.Time
 	earlier uint64 // messages that have arrived since then, and were sent before
+	doubled uint64 // the other messages that have arrived, and of which the network has made a duplicate
 }
 
 // judgeTraffic is called once per election timeout. leader is nil if there is none.
@@ -87,12 +89,9 @@ func (w *Watcher) judgeMessages(leader *Server, members faults.Side) {
 		return
 	}
 	sent, allowed, most, by := w.countMessages(leader, members)
-	if sent > allowed && w.Exempt(checker.ExemptDoubledMessages, w.Config.Slowness.Doubled) {
-		allowed *= 2
-	}
 	if sent > allowed {
 		w.AddFinding(checker.Bound, "messages-without-need", by.ID, fmt.Sprintf(
-			"the members have sent each other %d messages since %v, and n%d most of them, %d. Heartbeats, entries and reads need at most %d",
+			"the members have sent each other %d messages since %v, and n%d most of them, %d. Heartbeats, entries, reads and duplicates need at most %d",
 			sent, w.calm.since, by.ID, most, allowed))
 	}
 }
@@ -116,7 +115,8 @@ func (w *Watcher) countMessages(leader *Server, members faults.Side) (sent, allo
 			needs += beats + reads + leader.Status.LastIndex - min(n.lastBefore, leader.Status.LastIndex)
 		}
 	}
-	return sent, needMessages*needs + w.calm.earlier, most, by
+	needed := needMessages * needs
+	return sent, needed + w.calm.earlier + min(w.calm.doubled, needed), most, by
 }
 
 // judgeBytes compares the data that a leader has sent with the data that its followers lacked. A core

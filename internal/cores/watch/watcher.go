@@ -42,6 +42,8 @@ type Front struct {
 	watcher   *Watcher
 	proc      sim.ProcID
 	announced checker.Announced
+	// The front is a load balancer with one rotation for all requests.
+	sharesRotation bool
 
 	progress progress.Front
 }
@@ -103,11 +105,11 @@ func (w *Watcher) AddClient(c facts.Client) {
 }
 
 // AddFront returns the watcher of a front, nil if w is nil.
-func (w *Watcher) AddFront(id sim.ProcID) *Front {
+func (w *Watcher) AddFront(id sim.ProcID, sharesRotation bool) *Front {
 	if w == nil {
 		return nil
 	}
-	f := &Front{watcher: w, proc: id}
+	f := &Front{watcher: w, proc: id, sharesRotation: sharesRotation}
 	w.progress.AddFront(&f.progress, id)
 	return f
 }

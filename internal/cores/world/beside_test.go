@@ -224,11 +224,6 @@ func exemptionsOfRules() []besideRow {
 			bug: planted{bug: ignoring(raft.MsgAppResp, raft.MsgHeartbeatResp), from: 2 * second}, want: "LIVE/no-progress",
 		},
 		{
-			exemption: checker.ExemptDoubledMessages, name: "the leader sends more than twice the bound",
-			scenario: "calm", seed: 2, set: "run.window=10s network.doubled=1 network.doubled_delay=1ms",
-			bug: planted{bug: bug{ready: repeating(raft.MsgHeartbeat, 12)}}, want: "BOUND/messages-without-need",
-		},
-		{
 			exemption: checker.ExemptChangingOptions, name: "a leader that has kept its options holds entries back",
 			set:   "run.window=10s cluster.change_options=1/2",
 			lines: []string{"crash-at n2 #0 = at 1s for 100ms", "options n2 t2 = parallel-append", "transfer #0 = at 5s to n2"},
@@ -292,10 +287,11 @@ func TestBugsBesideExemptionsAreFound(t *testing.T) {
 	}
 }
 
-// besideElsewhere names the exemptions of other engines, by the package that plants bugs beside them.
+// besideElsewhere names the other exemptions, by the package that plants bugs beside them.
 var besideElsewhere = map[string]string{
-	"internal/cli/enginecmd": "allow-timing unused-snapshots",
-	"internal/dev/grid":      "lease-clocks",
+	"internal/cli/enginecmd":        "allow-timing unused-snapshots",
+	"internal/cores/watch/progress": "shared-rotation",
+	"internal/dev/grid":             "lease-clocks",
 	"internal/servers/cluster": "exit-on-full-disk no-answer-in-faults exit-on-disk-error damaged-server exit-allowed ignored-assertion only-errors " +
 		"left-out-by-judge retired-server unknown-term lost-votes no-inspections quiet-recovery other-godebug long-recovery exit-after-child",
 }

@@ -106,9 +106,22 @@ func TestAnswersToEarlierMessagesAreNeeded(t *testing.T) {
 			"network.doubled=1/2 network.doubled_kinds=app network.doubled_delay=1s",
 		lines: []string{"crash-at n3 #0 = at 0s for 99.8s"}, noisy: true,
 	}
-	h.passes(t, checker.ExemptDoubledMessages, false)
+	h.passes(t, checker.ExemptLossyLinks, false)
 	answersTwice := bug{ready: func(_ *buggyCore, rd *raft.Ready) { rd.Dependent = slices.Concat(rd.Dependent, rd.Dependent) }}
 	h.breaks(t, answersTwice.newCore, "BOUND/messages-without-need")
+}
+
+// A leader that sends each heartbeat four times is within the bound, however many messages the network duplicates.
+// One that sends many more is not, although its messages have duplicates, too.
+func TestDuplicatesMayBeAnswered(t *testing.T) {
+	for _, doubled := range []string{"0", "19/40", "1"} {
+		h := hardCase{set: "run.window=20s workload.pause=1h network.doubled_delay=1ms network.doubled=" + doubled, noisy: true}
+		res := h.run(t, bug{ready: repeating(raft.MsgHeartbeat, 4)}.newCore)
+		if slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return v.Rule == "messages-without-need" }) {
+			t.Errorf("with network.doubled=%s: %v", doubled, res.Violations)
+		}
+		h.breaks(t, bug{ready: repeating(raft.MsgHeartbeat, 12)}.newCore, "BOUND/messages-without-need")
+	}
 }
 
 // n3 catches up with one entry in each append, and the network reorders most of them. The messages must not multiply.
@@ -118,7 +131,7 @@ func TestCatchUpWithReorderedAppends(t *testing.T) {
 			set: fmt.Sprintf("cluster.max_inflight=%d cluster.max_entries_per_message=1 workload.pause=20ms run.window=9s "+
 				"network.fifo=false network.late=9/10 network.late_shape=exponential network.late_mean=1ms", window),
 			lines: []string{"crash-at n3 #0 = at 0s for 5s"}, noisy: true,
-		}.passes(t, checker.ExemptDoubledMessages, false)
+		}.passes(t, checker.ExemptLossyLinks, false)
 	}
 }
 

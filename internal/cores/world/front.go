@@ -34,12 +34,13 @@ func (w *World) addFronts() error {
 		return fmt.Errorf("world: strategy %d has %d fronts: it must have 1 to %d if it uses fronts, and otherwise 0", c.Strategy, c.Fronts, frontsMax)
 	}
 	c.Front.Spread = w.askSpread()
+	sharesRotation := c.Strategy.balances() && c.Front.Spread == 0
 	for i := range c.Fronts {
 		if i == len(w.fronts) {
 			w.fronts = append(w.fronts, &frontProc{core: new(front.Front)})
 		}
 		f := w.fronts[i]
-		*f = frontProc{world: w, proc: frontBase + sim.ProcID(i+1), core: f.core, watch: w.watch.AddFront(frontBase + sim.ProcID(i+1)), request: client.Request{Command: f.request.Command}}
+		*f = frontProc{world: w, proc: frontBase + sim.ProcID(i+1), core: f.core, watch: w.watch.AddFront(frontBase+sim.ProcID(i+1), sharesRotation), request: client.Request{Command: f.request.Command}}
 		if err := f.reset(); err != nil {
 			return err
 		}

@@ -160,7 +160,7 @@ func (n *node) call(kind callKind, handle uint32, done disk.Completion) (err err
 			return nil // it names another sender or receiver than its connection
 		}
 		n.echoes.depth = p.Label.Depth
-		n.watch.PacketArrived(p.Sent)
+		n.watch.PacketArrived(p.Sent, p.HasCopy())
 		n.watch.MessageArrived(&n.message)
 	case callRequest:
 		p := n.world.stage.Network.Packet(handle)

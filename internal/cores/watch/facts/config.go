@@ -30,7 +30,6 @@ type Slowness struct {
 	Writes    bool // a write of many entries may take longer than an election timeout
 	Applies   bool // the same for a state machine that applies them
 	Snapshots bool // a server may receive a snapshot until the run ends
-	Doubled   bool // most messages arrive twice, so there are more answers
 }
 
 // LacksPreVote reports whether the options or the abilities of the core leave out pre-vote.

@@ -60,7 +60,7 @@ func (j *Judge) judgeProgress() {
 func (j *Judge) judgeWrites() {
 	since := j.Run.Now().Add(-j.Config.Liveness / 2)
 	for i, cl := range j.Clients {
-		if !cl.Wrote() && !j.excusesWait(cl) && !j.excusesByCatchUp(since) {
+		if !cl.Wrote() && !j.excusesWait(cl) && !j.excusesByCatchUp(since) && !j.excusesByRotation(commandsOf(cl), since) {
 			j.AddAgainst(pendingOf(cl),
 				checker.Liveness, "no-progress", 0,
 				fmt.Sprintf("c%d completed no new write within %v %s", i+1, j.Run.Now().Sub(sim.Time(j.Config.Window)), j.Run.AfterFaults())+j.formerVoterLeads())
@@ -167,7 +167,9 @@ func (j *Judge) judgeFinalReads() {
 	round := time.Duration(j.attemptsToFindServer(voters|learners)) * j.Config.AttemptTimeout
 	full := slices.ContainsFunc(j.servers, (*Server).lackedPlaces)
 	for i, cl := range j.Clients {
-		if owed := cl.Owed(); owed > 0 && cl.Wrote() && j.readIsOverdue(cl.LastBegin(), round, full) && !j.excusesWait(cl) {
+		owed := cl.Owed()
+		isOverdue := owed > 0 && cl.Wrote() && j.readIsOverdue(cl.LastBegin(), round, full)
+		if isOverdue && !j.excusesWait(cl) && !j.excusesByRotation(readsOf(cl), cl.LastBegin()) {
 			j.AddAgainst(pendingOf(cl),
 				checker.Liveness, "no-final-reads", 0,
 				fmt.Sprintf("c%d still waits for %d of its reads %v %s", i+1, owed, j.Config.Liveness, j.Run.AfterFaults())+j.formerVoterLeads())

@@ -85,12 +85,12 @@ func (n *Server) lackedPlaces() bool { return n.fullAt > sim.Time(n.judge.Config
 
 // excusesLongWait reports whether a client that has reached a working quorum since a time may be without
 // an answer during the faults. In the first three cases, commands of other clients take effect.
-func (j *Judge) excusesLongWait(quorum faults.Side, since sim.Time) bool {
+func (j *Judge) excusesLongWait(cl facts.Client, quorum faults.Side, since sim.Time) bool {
 	now, served := j.Run.Now(), j.waits.served
 	half := now.Sub(since) / 2 // of the wait
 	return j.Exempt(checker.ExemptOverload, now.Sub(served) <= half && j.shedWithin(half)) ||
 		j.Exempt(checker.ExemptLossyForwarding, now.Sub(served) <= raft.StalledTimeouts*j.Config.Raft.ElectionTimeout && j.forwardsAreLost(quorum, since)) ||
-		j.excusesByCatchUp(since) || j.excusesByLoss()
+		j.excusesByCatchUp(since) || j.excusesByLoss() || j.excusesByRotation(commandsOf(cl), since)
 }
 
 // forwardsAreLost reports whether the leader is outside of the quorum, and no server of the quorum has

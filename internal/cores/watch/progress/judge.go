@@ -18,9 +18,10 @@ type Judge struct {
 
 	waits     waitJudge
 	end       quietEnd
-	shedAt    sim.Time     // when a server that no fault slows down last dropped a request
-	catchUpAt sim.Time     // when NoteCatchUp last saw that commits wait for a voter that catches up
-	askers    []sim.ProcID // scratch of workingQuorum
+	detours   map[detourKey][]detour // see rotation.go; for lookups only
+	shedAt    sim.Time               // when a server that no fault slows down last dropped a request
+	catchUpAt sim.Time               // when NoteCatchUp last saw that commits wait for a voter that catches up
+	askers    []sim.ProcID           // scratch of workingQuorum
 }
 
 // Server has the facts about the progress of one server.

@@ -138,7 +138,7 @@ func (j *Judge) judgeWaits() {
 		if waited == 0 || since < max(answered, p.settled) {
 			continue
 		}
-		if quorum := j.workingQuorum(cl, since); quorum != 0 && (!p.noPreVote || j.isUndisturbed(quorum, since)) && !j.excusesLongWait(quorum, since) {
+		if quorum := j.workingQuorum(cl, since); quorum != 0 && (!p.noPreVote || j.isUndisturbed(quorum, since)) && !j.excusesLongWait(cl, quorum, since) {
 			state := fmt.Sprintf("which worked, reached each other, and are a majority of %v", j.Run.Voters())
 			if quorum.Len() == 1 {
 				state = "which worked and is the only voter"

@@ -103,7 +103,7 @@ func (j *Judge) judgeSteadyWait(leader *Server, cl facts.Client, times *waitTime
 		}
 		if far <= allowed {
 			servesReads := slices.ContainsFunc(j.servers, func(n *Server) bool { return n.followerRead.answered >= since })
-			if j.Exempt(checker.ExemptOverload, servesReads && j.shedWithin(waited)) {
+			if j.Exempt(checker.ExemptOverload, servesReads && j.shedWithin(waited)) || j.excusesByRotation(commandsOf(cl), since) {
 				return false
 			}
 			j.AddAgainst(pendingOf(cl), checker.Liveness, "leader-without-effect", leader.ID, fmt.Sprintf(
