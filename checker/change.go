@@ -1,5 +1,7 @@
 package checker
 
+import "fmt"
+
 // suspect is a change of the configuration that a leader appended too early, as far as the judge
 // knows: entries that must be committed first were not committed. A commitment in the same step may
 // clear the leader.
@@ -83,6 +85,20 @@ func (c *Cluster) judgeInForce(n *nodePicture, node uint64) {
 			ConfigurationSafety, "configuration-not-in-force", node, "uses the configuration of entry %d; the latest one in its log is that of entry %d",
 			c.entries.nodes[n.confEntry].index, c.entries.nodes[newest].index)
 		n.confEntry = newest // report it once
+	}
+}
+
+// noteOutdatedWin remembers the first winner with two changes of the membership after its commit index. With
+// AppliedConfigurations it uses neither, so its quorum need not overlap with that of the newest configuration.
+func (c *Cluster) noteOutdatedWin(n *nodePicture, node, term uint64) {
+	if !c.AppliedConfigurations || c.outdatedWin != "" {
+		return
+	}
+	all := c.entries.nodes
+	newest := all[n.log.tip()].configuration()
+	before := all[all[newest].parent].configuration()
+	if uint64(all[before].index) > n.commit {
+		c.outdatedWin = fmt.Sprintf("; n%d won term %d with two changes of the membership after its commit index", node, term)
 	}
 }
 

@@ -58,8 +58,10 @@ type Cluster struct {
 	elections  []election
 	electionOf pairTable // (term, 0) -> position in elections of the first leader of the term
 	lastTerm   uint64    // highest term with a leader
-	votes      pairTable // (term, voter and membership) -> candidate
-	unsure     pairTable // (term, voter and candidate); see MayHaveVoted
+	// outdatedWin is empty, or a likely cause for the end of descriptions. See noteOutdatedWin.
+	outdatedWin string
+	votes       pairTable // (term, voter and membership) -> candidate
+	unsure      pairTable // (term, voter and candidate); see MayHaveVoted
 
 	configurations configurationBook
 	suspects       []suspect // changes of this step that may be too early
@@ -139,7 +141,7 @@ func (c *Cluster) Reset(nodes int) {
 	c.entries.reset()
 	c.elections = c.elections[:0]
 	c.electionOf.reset()
-	c.lastTerm = 0
+	c.lastTerm, c.outdatedWin = 0, ""
 	c.configurations.reset(nodes)
 	c.suspects = c.suspects[:0]
 	c.ledger = append(c.ledger[:0], commitment{})

@@ -113,8 +113,8 @@ func (c *Cluster) extend(n *nodePicture, node, first, last uint64) {
 			// elected before the commitment was reported. They must have had the entry when they
 			// were elected (Figure 3, §5.4).
 			c.reportAgainst(winOf(e.node, e.term),
-				LeaderCompleteness, "commitment-behind-leader", node, "index %d (term %d) is committed in term %d; n%d, leader of term %d since step %d, did not have it",
-				last, top.term, term, e.node, e.term, e.step)
+				LeaderCompleteness, "commitment-behind-leader", node, "index %d (term %d) is committed in term %d; n%d, leader of term %d since step %d, did not have it%s",
+				last, top.term, term, e.node, e.term, e.step, c.outdatedWin)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -157,6 +158,26 @@ func TestConfigurationOfASnapshot(t *testing.T) {
 			history + "n3 install 3 1; n3 restored 3 1 8; n3 elect 2",
 			history + "n3 install 3 1; n3 restored 3 1 8; n3 conf 3 {1 2 3 4}; n3 elect 2"},
 	})
+}
+
+// A known list can accept what follows a win with two changes after the commit index. One such change is normal.
+func TestOutdatedWinIsNamed(t *testing.T) {
+	const changes = "n1 change 2 1 +4; n1 commit 2; n1 conf 2 {1 2 3 4}; n1 change 3 1 +5; n2 change 2 1 +4; "
+	for feed, want := range map[string]bool{
+		"n2 elect 2": false,
+		"n2 change 3 1 +5; n2 commit 2; n2 elect 2": false,
+		"n2 change 3 1 +5; n2 elect 2":              true,
+	} {
+		c := Cluster{AppliedConfigurations: true}
+		c.Reset(5)
+		observe(t, &c, leaderOf3+follower2+changes+feed+"; n3 elect 2")
+		isNamed := slices.ContainsFunc(c.Findings.All(), func(v Violation) bool {
+			return v.Rule == "two-leaders-in-term" && strings.Contains(v.Detail, "n2 won term 2 with two changes")
+		})
+		if isNamed != want {
+			t.Errorf("%s: found %v; want the cause: %v", feed, c.Findings.All(), want)
+		}
+	}
 }
 
 func TestRulesOfOtherImplementations(t *testing.T) {

@@ -19,12 +19,13 @@ func (c *Cluster) Elected(node, term uint64) {
 	n := c.node(node)
 	c.judgeTerm(n, node, term, node)
 	c.promise(n, node, term, node) // it requested votes, so its own vote has left it
+	c.noteOutdatedWin(n, node, term)
 	if at, ok := c.electionOf.find(term, 0); ok {
 		first := &c.elections[at]
 		if first.node != node {
 			// Election safety: at most one leader can be elected in a given term (Figure 3, §5.2).
 			c.reportAgainst(winOf(first.node, term),
-				ElectionSafety, "two-leaders-in-term", node, "term %d: n%d leads since step %d, now n%d too", term, first.node, first.step, node)
+				ElectionSafety, "two-leaders-in-term", node, "term %d: n%d leads since step %d, now n%d too%s", term, first.node, first.step, node, c.outdatedWin)
 		} else {
 			// Election safety: a candidate first increments its term (§5.2), so it cannot win the
 			// same term twice.
@@ -52,7 +53,7 @@ func (c *Cluster) Elected(node, term uint64) {
 		c.reportAgainst(against,
 			LeaderCompleteness, "missing-commitment", node,
 			"leader of term %d with a log ending at %d (term %d) lacks index %d (term %d), committed in term %d by n%d at step %d%s",
-			term, e.last, c.entries.nodes[e.log].term, index, c.entries.nodes[first.entry].term, first.term, first.node, first.step, mistake)
+			term, e.last, c.entries.nodes[e.log].term, index, c.entries.nodes[first.entry].term, first.term, first.node, first.step, mistake+c.outdatedWin)
 	}
 }
 

@@ -23,6 +23,8 @@ func TestFound(t *testing.T) {
 		"removed-leader-refuses-vote":      "LIVE/no-leader",
 		"removal-forgotten":                "LIVE/no-leader",
 		"old-voters-commit-two-changes":    "LIVE/no-leader",
+		"old-voters-elect-a-second-leader": "LC/missing-commitment",
+		"new-voter-stays-behind":           "LIVE/no-leader",
 		"leader-before-its-vote":           "DUR/vote-not-on-disk",
 		"answer-of-an-outsider":            "LIVE/later-term-ignored",
 		"leader-with-hanging-disk":         "LIVE/quorum-without-answer",

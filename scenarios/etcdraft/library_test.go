@@ -206,3 +206,21 @@ func TestOldVotersCommitTwoChanges(t *testing.T) {
 		}
 	}
 }
+
+// A server that has stood for election twice gets a request for a vote. It refuses one in its own term, and says nothing
+// to one in an old term. So that candidate does not learn the term.
+func TestRequestInAnOldTermGetsNoResponse(t *testing.T) {
+	for term, responses := range map[uint64]int{2: 0, 3: 1} {
+		raw, _ := voter(t, 2, []uint64{1, 2}, normal(1), 1)
+		for range 2 {
+			must(raw.Campaign())
+			raw.Advance(raw.Ready())
+		}
+		must(raw.Step(&raftpb.Message{
+			Type: raftpb.MsgVote.Enum(), From: new(uint64(3)), To: new(uint64(2)), Term: &term, LogTerm: new(uint64(1)), Index: new(uint64(2)),
+		}))
+		if got := raw.Ready().Messages; len(got) != responses {
+			t.Errorf("a request in term %d gets %v, want %d responses", term, got, responses)
+		}
+	}
+}

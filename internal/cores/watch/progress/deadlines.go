@@ -49,6 +49,8 @@ func (j *Judge) judgeProgress() {
 			why = "; the voters need the votes of removed servers or learners"
 		case j.votersLackTheLog():
 			why = "; the former voters have left before any new voter had an entry"
+		case j.outdatedVotersStayAhead():
+			why = "; a voter in an old configuration stays ahead in terms of a voter that it does not know"
 		}
 		j.AddFinding(checker.Liveness, "no-leader", 0, fmt.Sprintf("no leader %v %s%s", j.Config.Liveness/2, j.Run.AfterFaults(), why))
 	}
@@ -85,6 +87,33 @@ func (j *Judge) formerVotersDecide() bool {
 		}
 	}
 	return asked > 0
+}
+
+// outdatedVotersStayAhead reports whether each voter that can win needs the vote of one that cannot, and whose
+// term is at least as high. Such a server does not know the candidate, and so never sends it a request with its term.
+func (j *Judge) outdatedVotersStayAhead() bool {
+	voters, candidates := j.Run.Voters(), 0
+	isRunningVoter := func(n *Server) bool { return voters.Has(n.Proc) && n.Host.Running() }
+	for _, c := range j.servers {
+		if !isRunningVoter(c) || !c.HasQuorum(voters) {
+			continue
+		}
+		candidates++
+		helpers := voters
+		for _, n := range j.servers {
+			if !isRunningVoter(n) || n.HasQuorum(voters) {
+				continue
+			}
+			conf := n.Host.Configuration()
+			if n.Status.Term >= c.Status.Term && !conf.IsVoter(c.ID) {
+				helpers &^= faults.SideOf(n.Proc)
+			}
+		}
+		if c.HasQuorum(helpers) {
+			return false
+		}
+	}
+	return candidates > 0
 }
 
 // votersLackTheLog reports whether a change of the membership is complete, although all its voters have empty logs.
