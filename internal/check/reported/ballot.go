@@ -59,17 +59,19 @@ func (s *server) nextBallot(old ballot, st *state, field uint64) ballot {
 	return next
 }
 
-// ballotAtStart returns the ballot of a server that has restarted. A vote that it has stored must still be there.
-func (s *server) ballotAtStart(st *state, field uint64) ballot {
+// recoverBallot checks the ballot of a server that has restarted. A vote that it has stored must still be there.
+func (s *server) recoverBallot(st *state, field uint64) {
 	old := s.ballot
 	if st.term == s.bound.term && (old.term != st.term || field == s.bound.field) {
 		old = s.bound
 	}
-	next := s.nextBallot(old, st, field)
-	if field == 0 && old.field != 0 {
-		next.granted = 0
+	s.ballot = s.nextBallot(old, st, field)
+	s.group.hasLostVote = field == 0 && old.field != 0
+	if s.group.hasLostVote {
+		s.ballot.granted = 0
 	}
-	return next
+	s.group.cluster.HardState(s.node, st.term, s.ballot.granted)
+	s.group.hasLostVote = false
 }
 
 // noteCandidacy takes each report, because the requests for votes may leave before the unlock.

@@ -35,9 +35,9 @@ type group struct {
 	hasLedUnseen bool // so a leader was not checked for its quorum
 	isExcused    bool // from sharedRules
 
-	found   *checker.Violation // the first one of the current report; the others follow from it
-	ignored string             // a rule that the current call may break
-	isStart bool               // only a start can forget a vote; a running server may clear it
+	found       *checker.Violation // the first one of the current report; the others follow from it
+	ignored     string             // a rule that the current call may break
+	hasLostVote bool               // in the current restart; a running server may clear its vote
 }
 
 func (c *Checker) addGroup(name string) *group {
@@ -62,7 +62,7 @@ func (g *group) server(id string) *server {
 // note takes each violation of checker.Cluster, and of this package.
 func (g *group) note(v checker.Violation) {
 	counts := slices.Contains(ownRules, v.Rule) || !g.isExcused && slices.Contains(sharedRules, v.Rule)
-	isIgnored := v.Rule == g.ignored || v.Rule == ruleVoteForgotten && !g.isStart
+	isIgnored := v.Rule == g.ignored || v.Rule == ruleVoteForgotten && !g.hasLostVote
 	if counts && !isIgnored && g.found == nil {
 		g.found = &v
 	}

@@ -97,6 +97,7 @@ func TestHarmlessBreaches(t *testing.T) {
 		"the same vote in two terms":                      elected + "0 t2 v0 C; 1 t2; 0 L",
 		"the log of a candidate grows":                    committed + "2 t2 v2 C; 2 l1; 1 t2 v2",
 		"a vote is cleared":                               elected + "1 v unlock; 1 write; 1 crash start",
+		"a cleared vote comes back in a restart":          elected + "0 v unlock; 0 crash F v0 start",
 		"the vote names the leader":                       "2 t1 v2 C; " + elected + "2 F v0 unlock; 2 write; 2 crash start",
 		"a candidate gives up, and votes":                 "2 t1 v2 C; 0 t1 v0 C; 2 F v0; 0 L; 2 crash start",
 		"a leader wins its term again":                    elected + "0 F; 0 L",
@@ -183,7 +184,7 @@ func TestTheRecordTellsTheChanges(t *testing.T) {
 		}
 	}
 	want := []string{
-		"begins with term 0, no vote and an empty log", "stands for election in term 1, with a log up to 0/t0", "leads in term 1", "appends 1-3/t1",
+		"begins with term 0, no vote and an empty log", "stands for election in term 1, with an empty log", "leads in term 1", "appends 1-3/t1",
 		"steps down in term 2 (raft.go:1)", "removes 1-3/t1 (raft.go:1)", "accepts 1-2/t2", "learns of the commit of 1-2/t2", "takes a snapshot up to 2/t2",
 	}
 	if !slices.Equal(got, want) {

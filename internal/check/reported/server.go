@@ -72,7 +72,7 @@ func (in *instance) take(r *Report, m *message) (err error) {
 	if m.kind != isStart && s.instance != in || in.isIgnored || g.isOver {
 		return nil
 	}
-	g.found, g.isStart = nil, m.kind == isStart
+	g.found = nil
 	g.cluster.Findings.Reset()
 	g.cluster.Now(g.owner.config.Run.Kernel.Steps(), int64(g.owner.config.Run.Kernel.Now()))
 	moment := "at a write"
@@ -157,8 +157,7 @@ func (s *server) recover(st *state) error {
 	s.checked = 0
 	s.checkEntries(st)
 	termBefore := s.ballot.term
-	s.ballot = s.ballotAtStart(st, field)
-	c.HardState(s.node, st.term, s.ballot.granted)
+	s.recoverBallot(st, field)
 	if !s.log.holds(s.boundEnd) || s.boundEnd.index > s.checked {
 		if g.mayBeReplaced(s.boundEnd, termBefore, st.term) {
 			g.ignored = ruleEntryLost

@@ -123,11 +123,14 @@ func (s *server) tellStart() {
 	if s.ballot.field != 0 {
 		vote = "a vote for " + s.group.servers[s.ballot.field-1].name()
 	}
-	log := "an empty log"
-	if s.log.last > 0 {
-		log = fmt.Sprint("a log up to ", s.log.end())
+	s.note(s.ballot.term > 0, kind.Told, fmt.Sprintf("begins with term %d, %s and %s", s.ballot.term, vote, s.log.words()), "term", s.ballot.term)
+}
+
+func (s *shape) words() string {
+	if s.last == 0 {
+		return "an empty log"
 	}
-	s.note(s.ballot.term > 0, kind.Told, fmt.Sprintf("begins with term %d, %s and %s", s.ballot.term, vote, log), "term", s.ballot.term)
+	return fmt.Sprint("a log up to ", s.end())
 }
 
 func inLine(r *Report) string {
@@ -144,7 +147,7 @@ func (s *server) tellBallot(old *told, r *Report) {
 		s.note(false, kind.EnteredTerm, fmt.Sprintf("enters term %d%s", term, inLine(r)), "term", term)
 	}
 	if isNewVote && granted == s.node {
-		s.note(false, kind.Stood, fmt.Sprintf("stands for election in term %d, with a log up to %s", term, s.log.end()), "term", term)
+		s.note(false, kind.Stood, fmt.Sprintf("stands for election in term %d, with %s", term, s.log.words()), "term", term)
 	} else if isNewVote {
 		candidate := s.group.servers[granted-1]
 		s.note(false, kind.Voted, fmt.Sprintf("votes for %s in term %d%s", candidate.name(), term, inLine(r)), "term", term, "peer", candidate.proc)
