@@ -48,7 +48,10 @@ func (e *Explanation) addReports(h *history) {
 	last.Breaks, last.Text = true, e.Events[len(e.Events)-1].Text
 	last.Text = strings.TrimSuffix(last.Text, e.Violation.Parts.Advice)
 	e.reports.events = append(withoutEnds(e.reports.events), last)
-	if !e.real {
+	if !e.real { // the past of the violation has only the machine of the tests
+		all := e.reports.events
+		earlier := max(len(all)-1-keyMilestones, 0)
+		e.Key = append(slices.DeleteFunc(slices.Clone(all[:earlier]), func(ev Event) bool { return !ev.Contradicted }), all[earlier:]...)
 		e.Broken[0] = breach.Proc + " broke the rule at " + seconds(breach.At) + "."
 	}
 }

@@ -79,6 +79,7 @@ class Run {
     switch (kind) {
       case "log": return this.lines.push(e);
       case "link": return this.addLink(e);
+      case "breach": return null; // its violation follows
       case "fault": return asText(values.class || "fault") === "fault" || values.timed ? this.struck.push(e) : null;
       case "situation":
         if (this.situations.has(values.name)) return null;
@@ -136,7 +137,8 @@ class Run {
   finish(done) {
     this.done = done;
     this.now = done.end;
-    for (const { Name, Role } of done.processes || []) this.roles.set(Name, Role);
+    const runsTests = (name, role) => role === "server" && this.hasLogs && !this.states.has(name); // whose Rafts are the servers
+    for (const { Name, Role } of done.processes || []) this.roles.set(Name, runsTests(Name, Role) ? "other" : Role);
     for (const m of done.processes?.length ? [] : this.messages) if (!this.roles.has(m.from)) this.roles.set(m.from, "server");
     this.order();
   }
