@@ -74,6 +74,8 @@ type Delays struct {
 	Longest time.Duration // that a search may give a delay
 	// Narrow returns a line with which only the part of the system runs that has a violation. It must not be nil.
 	Narrow func(checker.Violation) (line sim.Disturbance, ok bool)
+	// IsLater reports whether a delay belongs to a further start of the program, which the other delays only shift in time.
+	IsLater func(sim.Key) bool
 }
 
 // CallerListener is a sim.SubjectListener that also learns the caller of each place of a system with Delays.

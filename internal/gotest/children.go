@@ -35,6 +35,9 @@ func (s *scheduler) BeginsTest(child *native.Child) uint64 {
 	s.children = 0
 	j := s.world.output
 	j.watch.tests = append(j.watch.tests, j.begun)
+	if s.world.long != nil {
+		return s.beginLongTest(j.begun)
+	}
 	return s.begin(nil, j.begun, "")
 }
 

@@ -158,7 +158,7 @@ func whyStuck(all dump.Goroutines) string {
 // Exits implements native.Watcher.
 func (w *world) Exits(exit native.Exit) time.Duration {
 	j := w.output
-	if len(j.open) > 0 || !j.ended {
+	if len(j.open) > 0 || !j.ended || w.long != nil {
 		return 0
 	}
 	j.watch.exit, j.watch.exitAt = &exit, w.stage.Kernel.Now()

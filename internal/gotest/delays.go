@@ -151,7 +151,8 @@ type scheduler struct {
 	site    *site               // its place
 	count   uint64
 
-	hasToldOfDelays bool // a story without System.TellsDelays has its one line about them
+	placeBits       uint64 // longPlace, or 0
+	hasToldOfDelays bool   // a story without System.TellsDelays has its one line about them
 
 	observer *observer        // nil without a record
 	injected map[sim.Key]bool // the delays; nil unless the run exempts timing failures
@@ -249,7 +250,7 @@ func (s *scheduler) functionOf(name string) uint64 {
 }
 
 func (s *scheduler) newSite(p *native.Place) *site {
-	at := &site{id: hashOf(s.test, p.Path), function: s.functionOf(p.Name), name: nameOf(p)}
+	at := &site{id: hashOf(s.test, p.Path) | s.placeBits, function: s.functionOf(p.Name), name: nameOf(p)}
 	for at.id == 0 || s.taken[at.id] { // one line can have several places
 		at.id++
 	}

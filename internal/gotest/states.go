@@ -35,7 +35,7 @@ func (w *world) newStates() *states {
 		return nil
 	}
 	s := &states{world: w}
-	config := reported.Config{Run: &w.stage, Found: s.found, Mistake: s.mistake}
+	config := reported.Config{Run: &w.stage, Found: s.found, Mistake: s.mistake, Stood: w.noteCandidacy}
 	if w.config.Narrator != nil {
 		config.Tell = w.tell
 	}

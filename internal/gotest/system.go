@@ -6,7 +6,8 @@
 // That line makes the fifth passage of a place in one test take 3 ms longer.
 //
 // delays.go chooses the delays, and judge.go reads the output. After an early end, agenda.go starts the program again with the
-// remaining tests; only the first start is in the digest. classes.go sorts the failures by experiment. Calls about places, races
+// remaining tests; only the first start is in the digest. longdelays.go adds starts for Raft's rules.
+// classes.go sorts the failures by experiment. Calls about places, races
 // and locks take no virtual time and stay out of the digest, so a record can have more passages than a plain run.
 package gotest
 
@@ -190,7 +191,7 @@ func (s *System) Describe() scenarios.Description {
 	d.Build, d.Lacks = s.build(), s.lacks
 	d.Traits = scenarios.Traits{RunsTests: true, ExplainsHangs: true}
 	d.Traits.ReadsEnvironment = len(s.Flags.Variables()) > 0
-	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf}
+	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf, IsLater: isLong}
 	return d
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/run/kind"
@@ -121,4 +122,18 @@ func (g *group) mayBeReplaced(e position, before, after uint64) bool {
 		mayLead := leader == c.node || leader == 0 && c.term <= after
 		return mayLead && c.term >= before && c.term > e.term && !c.log.holds(e)
 	})
+}
+
+// timeTerm takes the term at a start or an unlock, for Config.Stood.
+func (in *instance) timeTerm(term uint64, isStart bool) {
+	if term == in.term && !isStart {
+		return
+	}
+	g := in.server.group
+	config := &g.owner.config
+	now := config.Run.Kernel.Now()
+	if hasStood := !isStart && term == in.term+1 && in.server.stoodIn == term; hasStood && config.Stood != nil {
+		config.Stood(g.test, time.Duration(now-in.termSince), g.cluster.Leader(in.term) != 0)
+	}
+	in.term, in.termSince = term, now
 }

@@ -14,6 +14,7 @@ package reported
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/faults"
@@ -32,6 +33,9 @@ type Config struct {
 	Tell func(server, text string)
 	// Found gets each violation. Its Test is that of the cluster.
 	Found func(checker.Violation)
+	// Stood gets each candidacy: the test of its cluster, how long the server has been in the term before, and whether that
+	// term had a leader. It may be nil.
+	Stood func(test string, waited time.Duration, hadLeader bool)
 	// Mistake gets an error in the use of package raftstate. The run must end without a verdict.
 	Mistake func(error)
 	// ChangesMembers reports whether an operator has begun to change the members. It is nil for tests.

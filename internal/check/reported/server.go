@@ -51,6 +51,8 @@ type instance struct {
 	isIgnored   bool
 	writes      map[int]*write // that are under way
 	newestWrite int            // of those that have stored the ballot
+	term        uint64         // at its start or its last unlock
+	termSince   sim.Time
 }
 
 // write is a copy of the state on its way to the disk.
@@ -97,6 +99,9 @@ func (in *instance) take(r *Report, m *message) (err error) {
 		return err
 	}
 	g.owner.counts.Reports++
+	if m.kind == isStart || m.kind == isStep {
+		in.timeTerm(m.state.term, m.kind == isStart)
+	}
 	if m.kind != isStoring || g.found != nil {
 		s.tell(r, m.kind == isStart)
 	}

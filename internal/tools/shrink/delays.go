@@ -27,6 +27,7 @@ func (a *asked) Asked(k sim.Key, _ sim.Time, _ uint64) { *a = append(*a, k) }
 // fewestDelays is fewestDisturbances for such a system.
 func (s *search) fewestDelays() {
 	s.first(1, func(int) *scenarios.Case { return s.narrowed(s.best) })
+	s.keepLaterStart()
 	s.keepOneKind()
 	for found := true; found && !s.over(); {
 		s.cutAfterCause()
@@ -48,6 +49,15 @@ func (s *search) fewestDelays() {
 		for _, key := range keys {
 			s.shortenDelays([]sim.Key{key})
 		}
+	}
+}
+
+// keepLaterStart tries the best case with only the delays of a further start, if its run has come to one.
+func (s *search) keepLaterStart() {
+	all := s.struckDelays()
+	later := slices.DeleteFunc(slices.Clone(all), func(d sim.Disturbance) bool { return s.delays.IsLater == nil || !s.delays.IsLater(d.Key) })
+	if len(later) > 0 && len(later) < len(all) {
+		s.first(1, func(int) *scenarios.Case { return s.withDelays(s.best, later) })
 	}
 }
 
@@ -178,7 +188,7 @@ func (s *search) like(d sim.Disturbance, words *sim.Words) sim.Disturbance {
 func (s *search) shortenDelays(keys []sim.Key) {
 	const micro, milli = time.Microsecond, time.Millisecond
 	var cases []*scenarios.Case
-	for _, limit := range [...]time.Duration{10 * micro, 100 * micro, 300 * micro, milli, 3 * milli, 10 * milli, 30 * milli, 100 * milli} {
+	for _, limit := range [...]time.Duration{10 * micro, 100 * micro, 300 * micro, milli, 3 * milli, 10 * milli, 30 * milli, 100 * milli, 300 * milli, time.Second} {
 		c := *s.best
 		c.Overrides = slices.Clone(c.Overrides)
 		for i, d := range c.Overrides {
