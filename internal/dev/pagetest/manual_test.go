@@ -19,6 +19,7 @@ var frontPages = []string{
 	"README.md", "docs/start/first-failure.md", "docs/servers/real-servers.md", "docs/tests/flaky-tests.md",
 	"docs/servers/passing.md", "docs/servers/snapshots.md", "docs/tests/races.md", "docs/start/how-it-works.md",
 	"docs/servers/tune-faults.md", "docs/servers/search.md", "docs/servers/write-faults.md", "docs/failures/folders.md",
+	"docs/raft/raft-with-goroutines.md",
 }
 
 func TestFrontPagesHaveNoOtherCommands(t *testing.T) {
@@ -153,6 +154,19 @@ func TestListingsOfTheFrontPages(t *testing.T) {
 		}
 		if listing := p.listings[shown.language][0]; strings.TrimSpace(listing) != strings.TrimSpace(string(text)) {
 			t.Errorf("%s does not have the text of %s, but:\n%s", shown.page, shown.file, listing)
+		}
+	}
+}
+
+func TestListingsOfTheRaftWithGoroutines(t *testing.T) {
+	root, p := load(t, "docs/raft/raft-with-goroutines.md")
+	for i, file := range []string{"raft.go", "replicate.go"} {
+		text, err := os.ReadFile(filepath.Join(root, "testdata/goraft", file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if listing := p.listings["go"][i]; !strings.Contains(string(text), listing) {
+			t.Errorf("%s lacks this listing:\n%s", file, listing)
 		}
 	}
 }

@@ -1,0 +1,70 @@
+//go:build linux && amd64
+
+package enginecmd
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+)
+
+// impatientTest runs before the tests of the tutorial's Raft, and ends the program at a long delay.
+const impatientTest = `package goraft
+
+import (
+	"testing"
+	"time"
+)
+
+func TestImpatient(t *testing.T) {
+	c := newCluster(t)
+	c.commit(1)
+	for range 300 {
+		before := time.Now()
+		c.reach(0)
+		if time.Since(before) > timeout/2 {
+			panic("too slow")
+		}
+	}
+}
+`
+
+const seedWithPanic = `raftsim seed file
+-- case.toml --
+# flag: --package=goraft
+version = 1
+scenario = "goraft"
+seed = "1"
+base = "noise 1"
+[workload]
+application = "go-test"
+-- overrides --
+`
+
+func TestOnlyRaftsRulesCountWithLongDelays(t *testing.T) {
+	buildsServers(t)
+	root, folder := must(filepath.Abs("../../..")), t.TempDir()
+	must(0, os.CopyFS(folder, os.DirFS(filepath.Join(root, "testdata/goraft"))))
+	t.Chdir(folder)
+	edit("go.mod", "../../scenarios/hosted/simclient", fmt.Sprintf("%q", filepath.Join(root, "scenarios/hosted/simclient")))
+	must(0, os.WriteFile("a_test.go", []byte(impatientTest), 0o644))
+	compileOnce(t)
+
+	const test = "test -count 20 --shrink 0 -run Impatient|CutOff"
+	// The tests count once for each seed.
+	out := simrun(t, cli.ExitViolation, test, "TestLeaderIsCutOff of goraft", "with long delays", "(1 distinct failure)", "; 40 completed tests")
+	small := simrun(t, cli.ExitPass, commandIn(t, out, "shrink")+" --time 1h", "after: 1 fault")
+	simrun(t, cli.ExitViolation, commandIn(t, small, "replay"), "ES/term-went-back", "this is the same run")
+	simrun(t, cli.ExitPass, test+" --max-delay 0")
+
+	must(0, os.WriteFile("a.seed", []byte(seedWithPanic), 0o644))
+	story := simrun(t, cli.ExitPass, "replay --story a.seed", "a.seed: passes")
+	_, long, _ := strings.Cut(story, "=== AGAIN with delays")
+	if _, rest, _ := strings.Cut(long, "panic: too slow"); !strings.Contains(rest, "=== RUN   TestLeaderCrashes") {
+		t.Errorf("want a panic with long delays, and then the other tests:\n%s", story)
+	}
+}
