@@ -44,6 +44,10 @@ type lookup struct {
 	wake    int64 // end of this step
 	next    int   // index of the registry to ask next
 	request Request
+
+	// latest is the leader with the highest term in all answers since a lookup last found one, also in those that came
+	// too late. The next lookup prefers it to a leader of an earlier term.
+	latest, latestTerm uint64
 }
 
 // locates reports whether an operation must go to a leader found by a lookup.
@@ -127,8 +131,14 @@ func (c *Client) told(r *Reply, env Env) {
 // followLaterLeader replaces the leader by one of a later term, even if the lookup is over. The servers that answer
 // first may always be those that follow a replaced leader.
 func (c *Client) followLaterLeader(r *Reply) {
+	if !c.Knows(r.Leader) {
+		return
+	}
+	if l := &c.lookup; r.Term > l.latestTerm {
+		l.latest, l.latestTerm = r.Leader, r.Term
+	}
 	hasFoundLeader := c.cfg.Locate != LocateHints && c.routes.leader != 0
-	if hasFoundLeader && r.Term > c.routes.term && c.Knows(r.Leader) {
+	if hasFoundLeader && r.Term > c.routes.term {
 		c.routes.leader, c.routes.term = r.Leader, r.Term
 	}
 }
@@ -158,10 +168,14 @@ func (c *Client) lookupDue(env Env) {
 
 // found ends the lookup and sends the waiting operations to the leader.
 func (c *Client) found(env Env) {
-	if c.routes.leader == 0 || c.lookup.term >= c.routes.term {
-		c.routes.leader, c.routes.term = c.lookup.leader, c.lookup.term
+	l := &c.lookup
+	if l.latestTerm > l.term && c.Knows(l.latest) {
+		l.leader, l.term = l.latest, l.latestTerm
 	}
-	c.lookup.seq = 0
+	if c.routes.leader == 0 || l.term >= c.routes.term {
+		c.routes.leader, c.routes.term = l.leader, l.term
+	}
+	l.seq, l.latestTerm = 0, 0
 	for i := c.waits(0); i >= 0; {
 		seq := c.ops[i].request.Seq
 		c.attempt(i, env)

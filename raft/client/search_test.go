@@ -91,36 +91,48 @@ func TestACommandTakesEffectAmongSilentServers(t *testing.T) {
 	}
 }
 
-// n1 has been replaced by n3, and does not know it. Its log is full, or it is silent. The servers that follow it answer lookups first.
+// n1 has been replaced by n3, and does not know it. It is busy, unavailable or silent. The servers that follow it answer lookups first.
 func TestALookupFindsTheLaterLeader(t *testing.T) {
 	const replaced, leader, registry, tick = 1, 3, 100, int64(time.Millisecond)
 	for _, tc := range []struct {
-		name   string
-		locate Locate
-		busy   bool
-	}{{"registry, busy", LocateRegistry, true}, {"servers, busy", LocateServers, true}, {"servers, silent", LocateServers, false}} {
+		name    string
+		locate  Locate
+		refusal ReplyStatus // of n1; 0 for silence
+		lag     int64       // of the answers of n3 to lookups
+	}{
+		{"registry, busy", LocateRegistry, ReplyBusy, 0},
+		{"servers, busy", LocateServers, ReplyBusy, 0},
+		{"servers, silent", LocateServers, 0, 0},
+		{"servers, n3 answers before the refusal", LocateServers, ReplyUnavailable, 0},
+		{"servers, n3 answers after the refusal", LocateServers, ReplyUnavailable, 3 * tick},
+	} {
 		cfg := testConfig()
 		cfg.Servers, cfg.Locate, cfg.Registries = []uint64{replaced, 2, leader}, tc.locate, []uint64{registry}
 		c, e := mustNew(t, cfg), &sentRequests{}
 		giveSession(c)
 		c.routes.leader = replaced
 		c.Begin(0, ReadLog, nil, e)
-		reached := false
+		reached, late := false, map[int64]Reply{} // by the time of arrival
 		for now := int64(0); now < 3*int64(cfg.AttemptTimeout); now += tick {
 			due := e.open
 			e.open = nil
+			if reply, ok := late[now]; ok {
+				c.HandleReply(now, &reply, e)
+			}
 			for _, sent := range due {
 				reply := Reply{Client: cfg.Client, Seq: sent.last.Seq, Attempt: sent.last.Attempt, Status: ReplyWho, Leader: replaced, Term: 1}
 				if sent.server == leader || sent.server == registry {
 					reply.Leader, reply.Term = leader, 2
 				}
 				switch {
+				case sent.last.Kind == KindWho && sent.server == leader && tc.lag > 0:
+					late[now+tc.lag] = reply
 				case sent.last.Kind == KindWho:
 					c.HandleReply(now, &reply, e)
 				case sent.server == leader:
 					reached = true
-				case tc.busy:
-					c.HandleReply(now, &Reply{Client: cfg.Client, Seq: reply.Seq, Attempt: reply.Attempt, Status: ReplyBusy}, e)
+				case tc.refusal != 0:
+					c.HandleReply(now, &Reply{Client: cfg.Client, Seq: reply.Seq, Attempt: reply.Attempt, Status: tc.refusal}, e)
 				}
 			}
 			c.Tick(now, e)
