@@ -49,7 +49,7 @@ func TestVetFindsNothing(t *testing.T) {
 	if runtime.GOARCH != "amd64" && runtime.GOARCH != "arm64" {
 		t.Skip("the overlay needs amd64 or arm64")
 	}
-	vetted := slices.Concat(vet(t, Options{}), vet(t, Options{Test: true, Race: true}, "-tags=race"))
+	vetted := slices.Concat(vet(t, Options{}), vet(t, Options{Test: true, Race: true}, "-tags=race"), vet(t, Options{Test: true, States: true}))
 	if runtime.GOARCH != "amd64" {
 		return // it has no cgo
 	}
