@@ -33,6 +33,8 @@ type Case struct {
 	Search      []byte    `json:"search,omitempty"`     // what the campaign remembers of its search for this case
 	Needs       *Needs    `json:"needs,omitempty"`      // nil if the case is not small, or from an earlier version
 	Stuck       bool      `json:"stuck,omitempty"`      // the finding is an exit, after which the cluster does not recover
+	// IsCutShort says that the search for the cause of its finding is unfinished.
+	IsCutShort bool `json:"cut_short,omitempty"`
 	// From is the ID of a case of runtime 1, which a release up to 2ea5a254 has carried over to this one. New cases have none.
 	From string `json:"carried_from,omitempty"`
 	// IsOfWebAssembly says that no command can run the case. Only a History sets it.

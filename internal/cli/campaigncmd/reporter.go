@@ -63,7 +63,7 @@ func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 	}
 	layout.Notes(&notes, "", slices.Concat(knowntext.FindingNotes("no seed file, because there are too many messages:", unlisted(s)), timingNotes(s), ofEntries))
 	if f.known != "" {
-		a.writeKnownLines(&notes, s, f.night)
+		a.writeKnownLines(&notes, s, f)
 		knowntext.WriteExactEntries(&notes, s)
 	}
 	if a.Quiet() {

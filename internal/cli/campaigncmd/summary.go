@@ -26,6 +26,9 @@ import (
 // reportCampaign sums up.
 func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	silent := a.silentFaults(s)
+	if f.night != nil {
+		f.night.NoteCauses(s.Known)
+	}
 	if a.IsDocument() {
 		report := a.campaignReport(s, silent, f)
 		report.Notes = append(campaignNotes(s, silent, f, "warning:"), evidenceLines(s, f)...)
@@ -46,7 +49,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	}
 	w := bufio.NewWriter(a.Out())
 	if f.known != "" {
-		a.writeKnownLines(w, s, f.night)
+		a.writeKnownLines(w, s, f)
 		knowntext.WriteExactEntries(w, s)
 	}
 	sum := a.summaryOf(s, f)
@@ -339,11 +342,25 @@ func judgedShare(s *campaign.Summary) []string {
 	return []string{fmt.Sprintf("in all, progress was checked for %d %% of the time with faults", 100*judged/all)}
 }
 
-// writeKnownLines prints the entries that make findings known. stored may be nil.
-func (a *app) writeKnownLines(w io.Writer, s *campaign.Summary, stored *storedCampaign) {
+// writeKnownLines prints the entries that make findings known.
+func (a *app) writeKnownLines(w io.Writer, s *campaign.Summary, f *campaignFlags) {
 	var shard *night.Shard
-	if stored != nil {
-		shard = stored.Shard
+	if f.night != nil {
+		shard = f.night.Shard
 	}
-	a.messages.WriteEntries(w, a.Catalogue(), s, shard, stored.onlyStored(s))
+	unfinished := knowntext.Unfinished{}
+	for _, e := range entriesOf(s) {
+		if !campaign.LacksCause(e.Result, e.Identity) {
+			continue
+		}
+		if commands := a.commands(e.Kept, f.set); len(commands) > 0 {
+			unfinished[e.Identity] = commands[0].Line
+		}
+	}
+	for _, r := range f.night.counting(s) {
+		if r.LacksCause() {
+			unfinished[r.Finding()] = a.Hints(r.Scenario).File(f.night.fileOf(&r))[0].Line
+		}
+	}
+	a.messages.WriteEntries(w, a.Catalogue(), s, shard, f.night.onlyStored(s), unfinished)
 }

@@ -5,20 +5,35 @@ package knowntext
 import (
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
 	"raftsim/internal/check/names"
 	"raftsim/internal/cli/layout"
+	"raftsim/internal/report/nightreport"
 	"raftsim/internal/store/night"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
+	"raftsim/sim"
 )
 
+// Unfinished has the findings whose search for a cause is unfinished, by identity, with the command that finishes it.
+type Unfinished map[string]string
+
 // WriteEntries prints the entries that make findings known, and those that have followed a renamed function.
-// stored may be nil, and onlyStored has the findings that only its cases have shown.
-func (t *Messages) WriteEntries(w io.Writer, cat *scenarios.Catalogue, s *campaign.Summary, stored *night.Shard, onlyStored []campaign.Finding) {
-	findings := slices.Concat(s.Findings, onlyStored)
+// stored may be nil, and onlyStored has the findings that only its cases have shown. The findings of unfinished get no entry.
+func (t *Messages) WriteEntries(w io.Writer, cat *scenarios.Catalogue, s *campaign.Summary, stored *night.Shard, onlyStored []campaign.Finding, unfinished Unfinished) {
+	findings := slices.DeleteFunc(slices.Concat(s.Findings, onlyStored), func(f campaign.Finding) bool { return unfinished[f.Identity] != "" })
+	for _, identity := range slices.Sorted(maps.Keys(unfinished)) {
+		layout.Wrap(w, "", "  ", "Do not list "+sim.Printable(identity)+" yet. "+nightreport.UnfinishedAdvice)
+		fmt.Fprint(w, layout.CommandLines(campaign.Command{What: "finish", Line: unfinished[identity]}))
+	}
+	for _, u := range s.Known {
+		if u.IsReplaced() {
+			layout.Wrap(w, "", "  ", u.Place+": "+nightreport.ReplacedAdvice(u.Cause))
+		}
+	}
 	if len(findings) > 0 {
 		fmt.Fprintln(w, "To list a finding as known, add its lines to the file of --known:")
 	}

@@ -40,6 +40,8 @@ func Notes(s *campaign.Summary) (notes []string) {
 			notes = append(notes, fmt.Sprintf("expired, and did not occur in %s: %s (%s)", runs, name, why))
 		case u.Runs > 0:
 			notes = append(notes, fmt.Sprintf("known, not counted: %s in %d of %s (%s)", name, u.Runs, runs, why))
+		case u.IsReplaced():
+			notes = append(notes, fmt.Sprintf("known, but only as a symptom of %s: %s (%s)", u.Cause, name, why))
 		default:
 			notes = append(notes, fmt.Sprintf("known, but did not occur in %s: %s (%s)", runs, name, why))
 		}

@@ -47,9 +47,6 @@ type shrinkFlags struct {
 // usualSearchTime is the default of the flag --time.
 const usualSearchTime = 2 * time.Minute
 
-// usualSearchRuns is about what a search for real servers needs.
-const usualSearchRuns = 100
-
 // NewShrink returns the command shrink.
 func NewShrink(con *console.Console, t *target.Target) *cobra.Command {
 	a := &app{Console: con, Target: t}
@@ -201,8 +198,8 @@ func (a *app) firstRun(ctx context.Context, path string, file *scenarios.SeedFil
 		a.NoteOtherBuild(path, file)
 	}
 	if !maySearch {
-		err = fmt.Errorf("%s: one run takes %s, so --time %v is too short, and nothing was written: give --time %v", path,
-			layout.Rounded(limits.run), f.time, max(usualSearchTime, (usualSearchRuns*limits.run).Round(time.Minute)))
+		err = fmt.Errorf("%s: one run takes %s, so --time %v is too short, and nothing was written: give --time %v or more", path,
+			layout.Rounded(limits.run), f.time, limits.enough())
 		return nil, shrink.Config{}, exit.With(exit.Inconclusive, err)
 	}
 	if isOwnRule { // the replay can give it a newer name

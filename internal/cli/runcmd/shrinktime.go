@@ -84,6 +84,12 @@ func (t *shrinkTime) endFirstRun() (maySearch bool) {
 	return t.whole == 0 || (openingRuns+closingRuns)*t.run <= max(rest, time.Second)
 }
 
+// enough returns a --time for a short search, in place of one that was too short. The result of that search says how to go on.
+func (t *shrinkTime) enough() time.Duration {
+	const runs, step = 10, 10 * time.Second
+	return (max(runs*t.run, 2*t.whole) + step - 1).Truncate(step)
+}
+
 // ofSearch returns shrink.Config.Time, which begins after the opening runs.
 func (t *shrinkTime) ofSearch() time.Duration {
 	if t.whole == 0 {

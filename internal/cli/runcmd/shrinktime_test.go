@@ -115,6 +115,18 @@ func TestShrinkKeepsItsTime(t *testing.T) {
 	}
 }
 
+func TestShrinkAdvisesATimeThatIsEnough(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		system := slow{run: 3600 * time.Millisecond}
+		if _, text, _ := shrinkSlow(t.Context(), t, system, 10*time.Second); !strings.Contains(text, "give --time 40s or more") {
+			t.Error(text)
+		}
+		if _, text, hasFile := shrinkSlow(t.Context(), t, system, 40*time.Second); !hasFile {
+			t.Error(text)
+		}
+	})
+}
+
 func TestAnInterruptEndsASearchWhoseRunDoesNotStop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const interrupt, run = time.Hour, time.Second

@@ -138,9 +138,12 @@ func (f *Finding) card(open bool) Card {
 			c.Explanation = append(c.Explanation, "... (the command explain prints the rest)")
 		}
 	}
+	if f.lacksCause() && f.Entry == nil {
+		c.Brief += " Do not list it yet. " + UnfinishedAdvice
+	}
 	if f.Entry != nil && f.Entry.Renamed != "" {
 		c.KnownLines = f.Entry.Lines()
-	} else if (f.Entry == nil || f.hidden()) && len(f.Identity) <= longestLine {
+	} else if (f.Entry == nil || f.hidden()) && len(f.Identity) <= longestLine && !f.lacksCause() {
 		for _, text := range names.EntryLines(f.Identity, f.Limits) {
 			c.KnownLines = append(c.KnownLines, sim.Printable(text))
 		}

@@ -75,3 +75,14 @@ func TestACardSaysWhyRunsAreNotClean(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestACardOffersNoEntryBeforeTheCauseIsFound(t *testing.T) {
+	f := newFixture(t, t.TempDir())
+	night := f.night(1, nil, seen("LIN/a", 1, ""))
+	c := &store.Case{Identity: "LIN/a", Night: night.Plan.Night, Build: night.Plan.Build, Scenario: "stock", Seed: 7, IsCutShort: true}
+	must(t, f.store.AddCase(c, []byte("seed"), nil))
+	f.says(UnfinishedAdvice)
+	if card := f.report(".").Findings[0].Card(true); card.KnownLines != nil || card.Commands[0].What != "finish" {
+		t.Errorf("%+v", card)
+	}
+}

@@ -67,10 +67,11 @@ type Seen struct {
 
 // Case is a stored case of a finding.
 type Case struct {
-	File        string        `json:"file"`           // as commands name it
-	Page        string        `json:"page,omitempty"` // of the viewer; it may show another case of the finding
-	Size        string        `json:"size,omitempty"` // "2 disturbances, 3 operations"; "" if the case was not shrunk
-	Shrunk      bool          `json:"shrunk"`         // the search for a smaller case has finished
+	File        string        `json:"file"`                // as commands name it
+	Page        string        `json:"page,omitempty"`      // of the viewer; it may show another case of the finding
+	Size        string        `json:"size,omitempty"`      // "2 disturbances, 3 operations"; "" if the case was not shrunk
+	Shrunk      bool          `json:"shrunk"`              // the search for a smaller case has finished
+	IsCutShort  bool          `json:"cut_short,omitempty"` // the search for the cause is unfinished
 	Explanation string        `json:"explanation,omitempty"`
 	Needs       *store.Needs  `json:"needs,omitempty"`   // nil if the case is not small
 	Differs     string        `json:"differs,omitempty"` // what tells a further case from another run
@@ -174,7 +175,7 @@ func (p Place) caseOf(from *store.Case) *Case {
 	if from == nil {
 		return nil
 	}
-	c := &Case{Size: from.SizeWords, Shrunk: from.Shrunk, Explanation: from.Explanation, Needs: from.Needs, stuck: from.Stuck, brief: from.Brief}
+	c := &Case{Size: from.SizeWords, Shrunk: from.Shrunk, IsCutShort: from.IsCutShort, Explanation: from.Explanation, Needs: from.Needs, stuck: from.Stuck, brief: from.Brief}
 	c.Origin, c.isOfWebAssembly = origin.Parse(from.Origin), from.IsOfWebAssembly
 	c.scenario, c.seed = from.Scenario, scenarios.FormatSeed(from.Seed)
 	if c.File, c.fileLink = p.locate(from.File); c.File == "" {

@@ -282,6 +282,10 @@ func (r *Report) entryLines() (all []Line) {
 			l.Warn = true
 			l.Text += " It also covers other findings through their older name, unless you add exact = true."
 		}
+		if cause := r.replacingCause(&e); cause != "" {
+			l.Warn = true
+			l.Text += line(" %s", ReplacedAdvice(cause))
+		}
 		if e.Renamed != "" {
 			l.Text += line(" The file has old names: %s.", e.Renamed)
 		} else if e.Broad && !hidesOthers {

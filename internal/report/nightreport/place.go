@@ -75,6 +75,9 @@ func (p Place) command(what, verb string, c *Case) campaign.Command {
 
 func (p Place) caseCommands(c *Case) []campaign.Command {
 	all := []campaign.Command{p.command("reproduce", "replay", c)}
+	if c.IsCutShort { // a replay makes all experiments
+		all[0].What = "finish"
+	}
 	if !c.Shrunk {
 		all = append(all, p.command("shrink", "shrink", c))
 	}

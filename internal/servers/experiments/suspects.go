@@ -29,7 +29,7 @@ const mostKills = 6
 // suspectSearch makes the trials for one run.
 type suspectSearch struct {
 	series
-	failures []Shown // that no entry covers yet, the earliest first
+	failures []Shown // that need a cause, the earliest first
 }
 
 // blame gives a violation a cause.
@@ -43,15 +43,20 @@ func (r *Run) trySuspects() error {
 	}
 	leads := r.leads()
 	failures := slices.DeleteFunc(r.Date(r.Outcome.Violations), func(v Shown) bool { return r.isKnown(v.Violation) })
-	slices.SortStableFunc(failures, func(a, b Shown) int { return cmp.Compare(a.at, b.at) })
 	r.isCovered = len(failures) == 0
+	if r.isCovered { // only a missing sync can change the verdict
+		isSettled := func(v Shown) bool { return slices.Contains(leads.Settled, names.Listed(v.Identity())) }
+		failures = slices.DeleteFunc(r.Date(r.Outcome.Violations), isSettled)
+		leads.Listed, leads.Shown = Steering(leads.Listed).only(names.IsMissingSync), Steering(leads.Shown).only(names.IsMissingSync)
+	}
+	slices.SortStableFunc(failures, func(a, b Shown) int { return cmp.Compare(a.at, b.at) })
 	most := 1 + len(leads.Listed) + len(leads.Shown) + mostKills
 	s := &suspectSearch{series: r.newSeries("trying a known cause", most, math.MaxInt64), failures: failures}
 	s.config.Expected, s.isDeciding = nil, true
 	result := s.check(leads.Listed)
-	r.hasCause, r.isDeciding = result == confirmed, result == unclear
+	r.hasCause, r.isDeciding = result == confirmed, result == unclear && !r.isCovered
 	if hadExperiments := r.Cache.load(r.cacheKey()) != nil; result == cleared && !hadExperiments {
-		s.isDeciding = false
+		s.isDeciding = r.isCovered
 		r.hasCause = s.check(leads.Shown) == confirmed
 	}
 	return s.err

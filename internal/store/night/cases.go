@@ -158,7 +158,7 @@ func (s *Shard) keepFirst(f store.Sighting, k campaign.Kept, always bool) error 
 	first := &liveCase{Case: store.Case{Identity: f.Identity, Set: s.config.Set, Known: f.Known}, made: made}
 	first.isMeasured = k.Written.Case != nil && s.isShared(f.Scenario)
 	res := k.Result
-	first.remark, first.KnownBefore = remarkOn(res), k.Before
+	first.remark, first.KnownBefore, first.IsCutShort = remarkOn(res), k.Before, campaign.LacksCause(res, f.Identity)
 	if w := k.Written; w.Similar.Runs > 0 || first.isMeasured { // the campaign has done the work of measure
 		if v, _ := w.Result.Primary(); nameOf(v) == f.Identity {
 			first.made, first.similar, res = w.Case, w.Similar, w.Result
@@ -210,6 +210,7 @@ func (s *Shard) isChaotic(scenario string) bool {
 // smallCaseOf returns what keepSmaller needs besides the result of the search.
 func (s *Shard) smallCaseOf(k campaign.Kept) *liveCase {
 	small := &liveCase{Case: store.Case{Identity: sim.Printable(k.Identity), KnownBefore: k.Before}, isMeasured: s.isShared(k.Scenario)}
+	small.IsCutShort = campaign.LacksCause(k.Result, small.Identity)
 	if remark := remarkOn(k.Result); remark != "" && k.Shrunk.Case.Seed == k.Seed {
 		small.remark = " Before shrinking:" + remark
 	}
@@ -347,6 +348,7 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	text, c.Passing = notes.Into(text), notes.Counts().Runs
 	c.Night, c.Build, c.Scenario, c.Seed, c.Detail = s.Night, s.plan.Build, c.made.Scenario, c.made.Seed, campaign.ViolationLine(v)
 	c.Test, c.Brief = v.Test, summary.Brief(v)
+	c.IsCutShort = c.IsCutShort || campaign.LacksCause(res, c.Identity)
 	if v.Parts.OnCase == "" && c.remark != "" {
 		c.Detail += c.remark
 		c.Brief = append(c.Brief, strings.TrimSpace(c.remark))

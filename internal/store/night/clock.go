@@ -1,7 +1,7 @@
 package night
 
-// campaign.Config.Time is that of the whole shard, apart from builds. The replays come first, and all of them are made. The
-// searches for lost findings then get a third, and the campaign gets the rest. No other run of this package begins more than a
+// campaign.Config.Time is that of the whole shard, apart from builds. The replays come first, and all of them are made. Their
+// experiments and the searches for lost findings share a third, and the campaign gets the rest. No other run of this package begins more than a
 // tenth after the end.
 
 import (
@@ -65,10 +65,10 @@ func (s *Shard) startClock() {
 	}
 }
 
-// beginSearches gives the searches their third, without what earlier processes may have spent on them.
+// beginSearches gives the searches their third, without what earlier processes and the experiments of the replays have spent.
 func (s *Shard) beginSearches(earlier time.Duration) {
 	if s.end != never {
-		s.searchEnd = min(s.clock.used()+s.plan.Time/searchParts-earlier, s.plan.Time)
+		s.searchEnd = min(s.clock.used()+s.plan.Time/searchParts-earlier-s.experimented(), s.plan.Time)
 	}
 }
 

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/cespare/xxhash/v2"
-
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/past/oldnames"
@@ -75,12 +73,12 @@ func (s *Shard) Replay(tell func(Replayed)) error {
 	defer func() { s.isReplaying = false }()
 	earlier := s.last.BeforeSeeds
 	var waiting []*Replayed
-	for _, c := range cases {
-		isOwn := xxhash.Sum64String(c.ID)%uint64(s.plan.Shards) == uint64(s.number-1)
-		if !isOwn || s.ctx.Err() != nil || slices.ContainsFunc(s.last.Replays, func(r store.Replay) bool { return r.Case == c.ID }) {
+	for _, c := range s.ownCases(cases) {
+		isDone := slices.ContainsFunc(s.last.Replays, func(r store.Replay) bool { return r.Case == c.ID })
+		if isDone || s.ctx.Err() != nil || s.hasShown(c.cause) {
 			continue
 		}
-		r := s.replayOnce(c)
+		r := s.replayOnce(c.Case)
 		if r.own != nil || r.needsCase() || r.counting != nil {
 			waiting = append(waiting, r)
 		} else if err := s.publish(r, tell); err != nil {
@@ -169,7 +167,7 @@ func (r *Replayed) isRenamed() bool {
 // keepShown stores a case for such a finding.
 func (s *Shard) keepShown(r *Replayed) error {
 	if !r.needsCase() {
-		return nil
+		return s.keepFinished(r)
 	}
 	live := s.liveCase(r.Finding())
 	if live == nil {
@@ -259,6 +257,9 @@ func (s *Shard) conclude(r *Replayed, same bool) {
 		r.Outcome = store.Reproduced
 	}
 	s.noteFormers(r.result)
+	for _, v := range r.result.Violations {
+		s.causes = withCause(s.causes, nameOf(v))
+	}
 	if v, ok := violationOf(r.result, r.Identity); ok {
 		r.Identity = nameOf(v) // the case may have a former one
 	}
@@ -316,8 +317,9 @@ func (s *Shard) rename(r *Replayed, file *scenarios.SeedFile, res *scenarios.Res
 func (s *Shard) run(file *scenarios.SeedFile, identity string) (*campaign.Replayed, error) {
 	ctx, stop := context.WithCancel(s.ctx)
 	defer stop() // a run that hangs must not keep its core
+	cat, o := s.catalogueFor(identity), scenarios.RunOptions{Stop: stopper{ctx}, NoRemarks: !s.config.Known.ReadsDetails()}
 	replayed, err := abandon.After(s.ctx, func() (*campaign.Replayed, error) {
-		return campaign.Replay(s.catalogueFor(identity), file, scenarios.RunOptions{Stop: stopper{ctx}}, s.config.Hang)
+		return campaign.Replay(cat, file, o, s.config.Hang)
 	})
 	if hang, ok := errors.AsType[*campaign.HangError](err); ok {
 		return &campaign.Replayed{Outcome: campaign.Different, Result: hang.Result()}, nil

@@ -15,6 +15,7 @@ import (
 	"io"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"raftsim/internal/check/evidence"
@@ -72,6 +73,7 @@ type Shard struct {
 	// These are for clock.go. Its times are those of clock.used.
 	clock          clock
 	end, searchEnd time.Duration
+	experiments    atomic.Int64 // see experimented
 	hasSearched    bool
 	isReplaying    bool // the campaign has not begun
 

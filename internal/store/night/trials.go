@@ -5,6 +5,8 @@ package night
 import (
 	"context"
 	"slices"
+	"sync/atomic"
+	"time"
 
 	"raftsim/internal/check/names"
 	"raftsim/internal/run/contract"
@@ -16,23 +18,65 @@ import (
 // cases. If that does not name the failure, the other experiments follow. They end with the time for stored cases, unless
 // the finding is a cause itself: only they can tell whether its case still shows it.
 func (s *Shard) catalogueFor(identity string) *scenarios.Catalogue {
-	end := s.end
+	end, isOfThird := s.end, s.isReplaying && s.searchEnd == 0
 	if s.isReplaying {
-		end = max(s.searchEnd, s.plan.Time/searchParts)
+		end = s.searchEnd
 	}
 	hasLimit := s.plan.Time > 0 && !names.CanSteerPast(identity)
 	causes := withCause(s.causes, identity)
 	return s.config.Catalogue.Supervised(func(made *scenarios.Case, res *scenarios.Result) contract.Trials {
 		limit := further.All
-		if hasLimit {
+		switch {
+		case hasLimit && isOfThird:
+			limit = further.Within(min(s.plan.Time/searchParts-s.experimented(), s.plan.Time-s.clock.used()))
+		case hasLimit:
 			limit = further.Within(end - s.clock.used())
 		}
 		work := new(further.Owner).Begin(context.Background(), "", s.config.Known.LimitFor(made.Scenario, limit))
 		work.Given = s.config.Known.Leads(made.Scenario, res)
 		work.Given.Shown = causes
+		if hasLimit && isOfThird {
+			return &timedTrials{Trials: work, spent: &s.experiments}
+		}
 		return work
 	})
 }
+
+// timedTrials adds up the time of the trials that decide no verdict.
+type timedTrials struct {
+	contract.Trials
+	spent *atomic.Int64
+	began time.Time // of the present such trial, or zero
+}
+
+// Next implements contract.Trials.
+func (t *timedTrials) Next(doing string, most int) bool {
+	t.stop()
+	t.began = time.Now()
+	return t.Trials.Next(doing, most)
+}
+
+// Decide implements contract.Trials.
+func (t *timedTrials) Decide(doing string, most int) bool {
+	t.stop()
+	return t.Trials.Decide(doing, most)
+}
+
+// End implements contract.Trials.
+func (t *timedTrials) End() {
+	t.stop()
+	t.Trials.End()
+}
+
+func (t *timedTrials) stop() {
+	if !t.began.IsZero() {
+		t.spent.Add(int64(time.Since(t.began)))
+	}
+	t.began = time.Time{}
+}
+
+// experimented returns the part of the third that the replays have spent.
+func (s *Shard) experimented() time.Duration { return time.Duration(s.experiments.Load()) }
 
 // withCause adds a finding to a list, if it is a cause that the list lacks.
 func withCause(causes []names.Entry, identity string) []names.Entry {

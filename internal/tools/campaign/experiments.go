@@ -48,6 +48,13 @@ func isCutShort(res *scenarios.Result) bool {
 	return slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return v.Parts.IsCutShort })
 }
 
+// LacksCause reports whether a run has a finding whose name is a symptom, because its experiments are unfinished. res may be nil.
+func LacksCause(res *scenarios.Result, identity string) bool {
+	return res != nil && !names.CanSteerPast(identity) && slices.ContainsFunc(res.Violations, func(v checker.Violation) bool {
+		return v.Parts.IsCutShort && names.Listed(names.Of(v)) == names.Listed(identity)
+	})
+}
+
 // needsExperiments takes a result without its known violations.
 func (c *Config) needsExperiments(r result) bool {
 	return r.result != nil && isCutShort(r.result) && c.Experiments != further.Off
@@ -106,7 +113,7 @@ func (t *team) experiment(ctx context.Context, run Run, first *scenarios.Result,
 		return first, 0
 	}
 	c.onRun, c.isLate = func() { runs.Add(1) }, untilDone{ctx}.Stopped
-	res, err := Guarded(c.supervised(ctx, c.Experiments, causes).catalogueFor(ForExperiments), made, scenarios.RunOptions{NoRemarks: !c.Known.readsDetails()}, c.Hang)
+	res, err := Guarded(c.supervised(ctx, c.Experiments, causes).catalogueFor(ForExperiments), made, scenarios.RunOptions{NoRemarks: !c.Known.ReadsDetails()}, c.Hang)
 	if err == nil {
 		c.Known.Accept(run.Scenario, res, t.today)
 	}

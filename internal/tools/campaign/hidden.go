@@ -19,6 +19,7 @@ func countKnown(uses []KnownUse, run Run, res *scenarios.Result) {
 		if !u.follows(res.Known) {
 			continue
 		}
+		u.noteCause(slices.Concat(res.Violations, res.Known))
 		matches := func(v checker.Violation) bool {
 			return u.covers(scenario, v, res.Known) && (u.With == "" || !slices.ContainsFunc(uses, func(o KnownUse) bool {
 				return o.With == "" && !o.Expired && o.Matches(scenario, v)
@@ -36,6 +37,18 @@ func countKnown(uses []KnownUse, run Run, res *scenarios.Result) {
 		u.Tried++
 	}
 }
+
+// noteCause sets Cause if a missing sync has taken a violation away from the entry for its symptom.
+func (u *KnownUse) noteCause(violations []checker.Violation) {
+	for _, v := range violations {
+		if v.MissingSync.Identity != "" && u.Finding == names.Listed(v.Identity()) {
+			u.Cause = names.Listed(v.MissingSync.Identity)
+		}
+	}
+}
+
+// IsReplaced reports whether the symptom of the entry has shown only with a cause that the entry does not cover.
+func (u *KnownUse) IsReplaced() bool { return u.Cause != "" && u.Runs == 0 && u.Version > 0 }
 
 // Hidden is a finding that does not count, because an entry of the known violations covers it.
 type Hidden struct {

@@ -48,8 +48,8 @@ type Known struct {
 	entries []KnownEntry
 }
 
-// readsDetails reports whether an entry looks at the text of violations. k may be nil.
-func (k *Known) readsDetails() bool {
+// ReadsDetails reports whether an entry looks at the text of violations. k may be nil.
+func (k *Known) ReadsDetails() bool {
 	return k != nil && slices.ContainsFunc(k.entries, func(e KnownEntry) bool { return e.Detail != "" })
 }
 
@@ -85,6 +85,7 @@ type KnownUse struct {
 	// Covered is the part of Runs in which all matching violations were accepted. For an expired
 	// entry, another entry accepted them.
 	Covered uint64
+	Cause   string // a missing sync that has had the symptom which the entry names, or ""
 }
 
 // allRules is the rule of an entry that covers all violations from the known one on. An earlier one

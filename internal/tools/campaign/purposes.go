@@ -206,7 +206,7 @@ func (s *stopwatch) Stop() { s.end(ForNoRun) }
 // unless a known entry may depend on that result.
 func (c *Config) catalogueFor(p Purpose) *scenarios.Catalogue {
 	meetsKnown := p == ForSeeds || p == ForExperiments || p == ForShrinking || p == ForStore
-	o := observer{onRun: c.onRun, meter: c.Meter, purpose: p, hasRemarks: p == ForConfirming || meetsKnown && c.Known.readsDetails()}
+	o := observer{onRun: c.onRun, meter: c.Meter, purpose: p, hasRemarks: p == ForConfirming || meetsKnown && c.Known.ReadsDetails()}
 	switch {
 	case p == ForStore: // its runs decide what is fixed, also after the campaign
 	case p != ForSeeds && p != ForChecks:

@@ -128,7 +128,7 @@ func (w *worker) make(ctx context.Context, runner *scenarios.Runner, index uint6
 			return nil, &caseError{err}
 		}
 		// A case that is kept gets its remarks from its second run.
-		o := scenarios.RunOptions{Stop: stopper{worker: w, run: index + 1}, NoRemarks: !c.Known.readsDetails()}
+		o := scenarios.RunOptions{Stop: stopper{worker: w, run: index + 1}, NoRemarks: !c.Known.ReadsDetails()}
 		o.Expected, o.TracesLosses = knownIn{w.team, run}, c.Known.hasSymptoms(name, w.team.today)
 		res, err := runner.Run(made, o)
 		if err != nil || !w.team.endedAtKnown(name, res) {
