@@ -31,6 +31,7 @@ type waitingCommands struct {
 type waitingCommand struct {
 	id              operationID
 	attempt, newest uint32 // the latest attempt that was accepted, and that has arrived
+	session         uint64 // of a command
 	opens           bool   // it asks for a session
 	placed          bool   // it may have a place
 	sure            bool   // it has a place, unless its number was settled when it arrived
@@ -95,7 +96,7 @@ func (n *Server) commandArrived(r *client.Request) {
 			l.remove(0)
 			l.incomplete = true
 		}
-		i, l.list = len(l.list), append(l.list, waitingCommand{id: q.id, opens: r.Kind == client.KindOpen})
+		i, l.list = len(l.list), append(l.list, waitingCommand{id: q.id, session: r.Session, opens: r.Kind == client.KindOpen})
 	}
 	c := &l.list[i]
 	if r.Attempt >= c.newest {
@@ -227,7 +228,7 @@ func (n *Server) commandsRestored(index uint64) {
 	l := &n.accounts.commands
 	for i := range l.list {
 		c := &l.list[i]
-		if c.taken && !c.opens && n.sessions.keepsResult(c.id) && n.executedBy(c.id, index) {
+		if c.taken && !c.opens && n.sessions.keepsResult(c.id, c.session) && n.executedBy(c.id, index) {
 			l.owe(c, client.ReplyOK, "A snapshot has brought its result")
 		} else {
 			c.taken = false // the snapshot may have settled its number

@@ -30,13 +30,14 @@ type bookedSession struct {
 	active int64 // log time of its last entry
 }
 
-// keepsResult reports whether no entry has made a session drop the result of a command so far.
-func (b *Sessions) keepsResult(id operationID) bool {
+// keepsResult reports whether no entry has made a session drop the result of a command so far. A later session of its
+// client does not have it. The numbers cannot tell, because a client that restarts may continue with lower ones.
+func (b *Sessions) keepsResult(id operationID, session uint64) bool {
 	if b.lost || id.client >= uint64(len(b.clients)) {
 		return false
 	}
 	s := &b.clients[id.client]
-	return s.id != 0 && s.ack <= id.seq && (b.ttl == 0 || b.logTime-s.active <= b.ttl)
+	return s.id != 0 && s.id == session && s.ack <= id.seq && (b.ttl == 0 || b.logTime-s.active <= b.ttl)
 }
 
 // judgeSessionLimits is called when a server has applied an entry.
