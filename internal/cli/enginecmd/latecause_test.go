@@ -31,12 +31,12 @@ func TestALaterNightFindsTheCauseOfAStoredSymptom(t *testing.T) {
 		t.Errorf("an entry for the symptom is offered:\n%s", out)
 	}
 	list(symptom, cause)
-	for _, name := range []string{"2", "3"} {
-		out = simrun(t, cli.ExitPass, night+name, "known.toml:1: Delete this entry", "stored cases: reproduced 1")
-		for _, row := range regexp.MustCompile(`(?:stored cases|deciding trials) +(\d+) `).FindAllStringSubmatch(out, -1) {
-			if name == "3" && must(strconv.Atoi(row[1])) > runsOfACase {
-				t.Errorf("too many runs:\n%s", out)
-			}
+	simrun(t, cli.ExitPass, night+"2", "known.toml:1: Delete this entry", "stored cases: reproduced 1")
+	const cases = 2 // of the symptom, and of its cause
+	out = simrun(t, cli.ExitPass, night+"3", "known.toml:1: Delete this entry", "stored cases: reproduced "+strconv.Itoa(cases))
+	for _, row := range regexp.MustCompile(`(?:stored cases|deciding trials) +(\d+) `).FindAllStringSubmatch(out, -1) {
+		if must(strconv.Atoi(row[1])) > cases*runsOfACase {
+			t.Errorf("too many runs:\n%s", out)
 		}
 	}
 	simrun(t, cli.ExitPass, "--cluster . report store --format markdown", "Delete this entry")

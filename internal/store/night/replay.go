@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
+
 	"raftsim/checker"
 	"raftsim/internal/check/names"
 	"raftsim/internal/past/oldnames"
@@ -73,12 +75,13 @@ func (s *Shard) Replay(tell func(Replayed)) error {
 	defer func() { s.isReplaying = false }()
 	earlier := s.last.BeforeSeeds
 	var waiting []*Replayed
-	for _, c := range s.ownCases(cases) {
+	for _, c := range cases {
+		isOwn := xxhash.Sum64String(c.ID)%uint64(s.plan.Shards) == uint64(s.number-1)
 		isDone := slices.ContainsFunc(s.last.Replays, func(r store.Replay) bool { return r.Case == c.ID })
-		if isDone || s.ctx.Err() != nil || s.hasShown(c.cause) {
+		if !isOwn || isDone || s.ctx.Err() != nil {
 			continue
 		}
-		r := s.replayOnce(c.Case)
+		r := s.replayOnce(c)
 		if r.own != nil || r.needsCase() || r.counting != nil {
 			waiting = append(waiting, r)
 		} else if err := s.publish(r, tell); err != nil {

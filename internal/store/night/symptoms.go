@@ -1,73 +1,16 @@
 package night
 
-// A case can be stored under its symptom, before a later night finds its cause. That cause has cases of its own. So the case of the
-// symptom rests while these show it, and is replayed again when they do not: it may also have another bug.
+// A case can be stored under its symptom, before a later night finds its cause.
 
 import (
 	"cmp"
 	"maps"
 	"slices"
 
-	"github.com/cespare/xxhash/v2"
-
 	"raftsim/internal/check/names"
 	"raftsim/internal/store"
 	"raftsim/internal/tools/campaign"
 )
-
-// ownCase is a case that this shard has to replay.
-type ownCase struct {
-	store.Case
-	cause string // that its last replay has shown in place of its symptom, or ""
-}
-
-// ownCases returns this shard's part of the cases. That of a symptom follows the cases of its cause, in the shard of the first one.
-func (s *Shard) ownCases(cases []store.Case) []ownCase {
-	var first, last []ownCase
-	shown := s.lastShown(cases)
-	for _, c := range cases {
-		own, key, list := ownCase{Case: c}, c.ID, &first
-		at := slices.IndexFunc(cases, func(o store.Case) bool { return o.Identity == shown[c.ID] })
-		if at >= 0 && names.CanSteerPast(shown[c.ID]) && !names.CanSteerPast(c.Identity) {
-			own.cause, key, list = shown[c.ID], cases[at].ID, &last
-		}
-		if xxhash.Sum64String(key)%uint64(s.plan.Shards) == uint64(s.number-1) {
-			*list = append(*list, own)
-		}
-	}
-	return append(first, last...)
-}
-
-// lastShown returns, by ID, the finding that each case has reproduced in its last replay of an earlier night. It is empty unless some case is of a cause.
-func (s *Shard) lastShown(cases []store.Case) map[string]string {
-	shown := make(map[string]string)
-	if !slices.ContainsFunc(cases, func(c store.Case) bool { return names.CanSteerPast(c.Identity) }) {
-		return shown
-	}
-	h, err := s.store.History(store.Expect{Night: s.Night})
-	if err != nil { // Open has checked the name of the night
-		return shown
-	}
-	for _, n := range h.Nights[:len(h.Nights)-1] {
-		for _, r := range n.Replays {
-			if r.Outcome == store.Reproduced {
-				shown[r.Case] = r.Identity
-			}
-		}
-		for _, r := range n.Replays {
-			if r.Outcome != store.Reproduced {
-				delete(shown, r.Case)
-			}
-		}
-	}
-	return shown
-}
-
-// hasShown reports whether a published replay of this shard has shown a finding. It is false for "".
-func (s *Shard) hasShown(identity string) bool {
-	shows := func(r store.Replay) bool { return (&Replayed{Replay: r}).Finding() == identity }
-	return identity != "" && slices.ContainsFunc(s.last.Replays, shows)
-}
 
 // LacksCause reports whether no run of the case has finished the search for the cause of its finding.
 func (r *Replayed) LacksCause() bool {
