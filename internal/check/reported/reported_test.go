@@ -128,6 +128,7 @@ func TestHarmlessBreaches(t *testing.T) {
 	}
 }
 
+// Each exemption excuses its script, and not the bug that follows it.
 func TestExemptions(t *testing.T) {
 	for want, script := range map[checker.Exemption]string{
 		checker.ExemptForgottenState: committed + "1 wipe t0 v l start; 2 t1 v2 C; 1 t1 v2; 2 L l1x; 1 l1x; 2 c1",
@@ -136,6 +137,10 @@ func TestExemptions(t *testing.T) {
 	} {
 		if p := play(t, script); len(p.found) > 0 || p.mistake != nil || !p.run.Exemptions.Has(want) {
 			t.Errorf("%s: %v %v %v", want, p.found, p.mistake, p.run.Exemptions)
+		}
+		const goesBack = "; 1 t5 v F; 1 t4"
+		if p := play(t, script+goesBack); len(p.found) == 0 || p.found[0].Rule != "term-went-back" {
+			t.Errorf("%s hides a term that goes back: %v %v", want, p.found, p.mistake)
 		}
 	}
 }

@@ -289,6 +289,7 @@ func TestBugsBesideExemptionsAreFound(t *testing.T) {
 
 // besideElsewhere names the other exemptions, by the package that plants bugs beside them.
 var besideElsewhere = map[string]string{
+	"internal/check/reported":       "forgotten-state unseen-servers unseen-entries",
 	"internal/cli/enginecmd":        "allow-timing unused-snapshots",
 	"internal/cores/watch/progress": "shared-rotation",
 	"internal/dev/grid":             "lease-clocks",
