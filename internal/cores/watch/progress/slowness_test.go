@@ -21,6 +21,7 @@ type ledRun struct {
 
 func (r *ledRun) Leader() sim.ProcID                      { return r.leader }
 func (r *ledRun) Members() (voters, learners faults.Side) { return 0, 0 }
+func (r *ledRun) Voters() faults.Side                     { return 0 }
 
 // writer is a client that may have written after the faults.
 type writer struct {
@@ -63,7 +64,10 @@ func TestProgressOfSlowClusters(t *testing.T) {
 		j, _, _ := newWaitingRun()
 		j.Run = &ledRun{factstest.Clock{Time: now}, tc.leader}
 		j.Config.Slowness, j.Config.Raft = tc.slow, raft.Config{ElectionTimeout: timeout}
-		j.Config.Liveness, j.shedAt, j.servers[0].Host = 20*timeout, tc.shed, voterHost{}
+		j.Config.Liveness, j.shedAt = 20*timeout, tc.shed
+		for _, n := range j.servers {
+			n.Host = voterHost{}
+		}
 		j.Config.Window, j.end.pieceAt = timeout, tc.piece
 		refused := &writer{}
 		refused.waits.Busy = tc.busy
@@ -78,7 +82,7 @@ func TestProgressOfSlowClusters(t *testing.T) {
 	}
 }
 
-// voterHost is server 1, which votes.
+// voterHost is a server whose configuration has server 1 as the only voter.
 type voterHost struct{ factstest.RunningHost }
 
 func (voterHost) Configuration() raft.ConfState { return raft.ConfState{Voters: []uint64{1}} }
