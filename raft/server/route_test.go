@@ -153,6 +153,25 @@ func TestEarlierCommandTakesThePlaceOfALaterOne(t *testing.T) {
 	}
 }
 
+// A new leader does not keep its only place for long for a command that it has forwarded to the earlier one.
+func TestLeaderFreesThePlaceOfAForwardedCommand(t *testing.T) {
+	r := newRig(t, 1, 3)
+	r.cfg.MaxWaiting, r.cfg.Forward = 1, true
+	core := r.scripted()
+	r.running().opened(core)
+	core.status.Lead = 2
+	r.request(ask(5, 2, 1))
+	core.status.Role, core.status.Lead, core.status.Term = raft.StateLeader, 1, core.status.Term+1
+	r.host.lines = nil
+	r.request(ask(6, 2, 1))
+	r.want("reply c6 #2 try 1 busy")
+	r.server.waiting.rows[r.server.waiting.find(5, 2)].value.heard -= int64(r.cfg.Raft.ElectionTimeout)
+	r.request(ask(6, 2, 2))
+	if w := &r.server.waiting; w.len() != 1 || w.find(6, 2) == noRow {
+		t.Errorf("the command of c6 has no place: %v", r.host.lines)
+	}
+}
+
 // A command that a follower refuses takes no place from a later one, which then gets its answer.
 func TestRefusedCommandTakesNoPlace(t *testing.T) {
 	r := newRig(t, 1, 3)

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/statemachine"
 )
@@ -11,7 +12,8 @@ type waiter struct {
 	via     uint64 // the front end that forwarded that attempt
 	kind    statemachine.EnvelopeKind
 	session uint64
-	heard   int64 // when the client last asked
+	heard   int64  // when the client last asked
+	heardIn uint64 // the server's term at that time
 	// index and term are those of the entry with the latest attempt. index is 0 if this server did
 	// not propose that attempt, or if there are several copies of it, because then the loss of one
 	// copy proves nothing.
@@ -33,7 +35,8 @@ func (s *Server) impatient(heard int64) bool {
 // one after it. If later operations filled all places, the earlier ones would be refused, and all
 // would wait for ever. A request for a session takes the place of an earlier one, because a client
 // that asks again has given that up. Or the operation takes the place of the client that has been
-// silent longest, because clients may go away for good. At the limit this costs O(waiting clients).
+// silent longest, because clients may go away for good, or of one that an earlier leader has left behind.
+// At the limit this costs O(waiting clients).
 func (s *Server) room(r *client.Request) bool {
 	if r.Hops > 0 || s.waiting.len() < s.cfg.MaxWaiting || s.waiting.find(r.Client, r.Seq) != noRow {
 		return true
@@ -53,11 +56,19 @@ func (s *Server) room(r *client.Request) bool {
 			oldest = int32(i)
 		}
 	}
-	if !s.impatient(s.waiting.rows[oldest].value.heard) {
+	if w := &s.waiting.rows[oldest].value; !s.impatient(w.heard) && !s.isLeftBehind(w) {
 		return false
 	}
 	s.waiting.remove(oldest)
 	return true
+}
+
+// isLeftBehind reports whether a leader has waited for an election timeout for an operation that it has forwarded in an
+// earlier term. Its client avoids a server that was silent. If such operations had all places, no client would be served.
+func (s *Server) isLeftBehind(w *waiter) bool {
+	st := s.core.Status()
+	isOfEarlierLeader := w.index == 0 && w.heardIn < st.Term
+	return st.Role == raft.StateLeader && isOfEarlierLeader && s.now-w.heard >= int64(s.cfg.Raft.ElectionTimeout)
 }
 
 // makeRoom frees the place of an operation that was refused, if all places are taken. Its client may
@@ -106,16 +117,16 @@ func (s *Server) wait(r *client.Request, index, term uint64) {
 	if r.Hops > 0 {
 		return
 	}
-	i := s.waiting.find(r.Client, r.Seq)
+	i, heardIn := s.waiting.find(r.Client, r.Seq), s.core.Status().Term
 	if i == noRow {
 		i = s.waiting.add(r.Client, r.Seq)
 		s.waiting.rows[i].value = waiter{
-			attempt: r.Attempt, via: r.Via, kind: envelopeKind(r), session: r.Session, heard: s.now, index: index, term: term,
+			attempt: r.Attempt, via: r.Via, kind: envelopeKind(r), session: r.Session, heard: s.now, heardIn: heardIn, index: index, term: term,
 		}
 		return
 	}
 	w := &s.waiting.rows[i].value
-	w.heard = s.now
+	w.heard, w.heardIn = s.now, heardIn
 	switch {
 	case r.Attempt > w.attempt:
 		w.attempt, w.via, w.index, w.term = r.Attempt, r.Via, index, term

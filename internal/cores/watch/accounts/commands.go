@@ -37,6 +37,7 @@ type waitingCommand struct {
 	sure            bool   // it has a place, unless its number was settled when it arrived
 	taken           bool   // it has a place: it was proposed or forwarded
 	heard           int64  // when it was accepted, by the clock of the machine
+	heardIn         uint64 // the server's term at that time
 	index, term     uint64 // the only entry with its newest attempt; 0: not known
 	due             string // why a reply is due now; "": none is
 	status          client.ReplyStatus
@@ -108,7 +109,7 @@ func (n *Server) commandArrived(r *client.Request) {
 }
 
 // contestPlaces is called when the request may find all places taken. It may take the place of its own
-// client or of a silent one. A command that was held back may do the same later.
+// client, of a silent one, or at a leader of one from an earlier term. A command that was held back may do the same later.
 func (n *Server) contestPlaces() {
 	a := &n.accounts
 	l, q := &a.commands, &a.request
@@ -118,7 +119,9 @@ func (n *Server) contestPlaces() {
 	q.crowded = a.options.HoldBack > 0
 	silent := n.silentSince()
 	for i := range l.list {
-		if c := &l.list[i]; q.crowded || c.id.client == q.id.client || c.heard <= silent {
+		c := &l.list[i]
+		isLeftBehind := n.Status.Role == raft.StateLeader && c.heardIn < n.Status.Term
+		if q.crowded || c.id.client == q.id.client || c.heard <= silent || isLeftBehind {
 			c.doubt()
 		}
 	}
@@ -155,7 +158,7 @@ func (n *Server) commandHandled() {
 		c.attempt = 0
 	}
 	if !c.sure || q.taken {
-		c.heard = n.Host.LocalTime()
+		c.heard, c.heardIn = n.Host.LocalTime(), n.Status.Term
 	}
 	c.sure, c.taken, c.attempt = true, c.taken || q.taken, max(c.attempt, q.attempt)
 }
