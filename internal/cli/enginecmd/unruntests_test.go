@@ -59,13 +59,16 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 		for _, failure := range []string{"fails", "panics"} {
 			out := simrun(t, cli.ExitViolation, test+"Cause|Victim --max-delay 0 --env VARIANT="+failure)
 			replay := commandIn(t, out, "replay") + " --search 7 --env VARIANT="
+			withoutTest, withoutRow := "may need TestCause,", "a subtest of TestCause,"
 			if failure == "panics" { // an older file lacks the line, and --measure adds it
+				const blamed = "the recorded test TestCause/leaves has not passed" // it has started the goroutine
+				withoutTest, withoutRow = blamed, blamed
 				file := strings.Fields(replay)[1]
 				edit(file, "# tests:", "# none:")
 				simrun(t, cli.ExitViolation, replay+failure+" --measure", "The file now records that")
 			}
-			simrun(t, cli.ExitInconclusive, replay+"gone", "may need TestCause,")
-			simrun(t, cli.ExitInconclusive, replay+"row", "a subtest of TestCause,")
+			simrun(t, cli.ExitInconclusive, replay+"gone", withoutTest)
+			simrun(t, cli.ExitInconclusive, replay+"row", withoutRow)
 			simrun(t, cli.ExitPass, replay+"mended", "passes now")
 		}
 	})
