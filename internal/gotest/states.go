@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/reported"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/contract"
@@ -98,13 +97,6 @@ func (s *states) found(v checker.Violation) {
 func (s *states) mistake(err error) {
 	s.world.err = err
 	s.world.stage.End()
-}
-
-func (s *states) count() evidence.States {
-	if s == nil {
-		return evidence.States{}
-	}
-	return s.checker.Counts()
 }
 
 func (s *states) conclude(o *contract.Outcome) {
