@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/run/kind"
 )
 
-// ballot is the term and the vote of a server. Servers are numbers of checker.Cluster, and 0 is no vote.
+// ballot is the term and the vote of a server. Servers are numbers of checker.Cluster, and 0 means that it has not voted.
 //
 // The field for the vote does not always show a vote that the server has granted. Many Rafts carry it into the next term, clear
 // it when they step down, or put the leader there. None of that does harm, unless a second vote follows.

@@ -18,7 +18,7 @@ import (
 
 // A script has steps with semicolons between them. A step has an ID, changes of its state, and what that server does:
 //
-//	t2 v1 c3      the term, the vote and the commit index; v is no vote
+//	t2 v1 c3      the term, the vote and the commit index; v alone means that it has not voted
 //	F C L         the role
 //	s3/1 l1,2x    the snapshot, and the terms of the entries after it; a letter is another command
 //	m0,1 o0,1,2   the voters, and the old ones

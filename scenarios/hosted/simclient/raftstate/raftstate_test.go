@@ -127,7 +127,8 @@ func TestAHashOutlastsEncodings(t *testing.T) {
 		func(c *command) { c.Inner.(*command).Key = "" }, func(c *command) { c.Inner = c },
 	} {
 		other := sample()
-		if change(other); h.sum(other) == h.sum(sent) {
+		change(other)
+		if h.sum(other) == h.sum(sent) {
 			t.Errorf("change %d keeps the hash", i)
 		}
 	}
