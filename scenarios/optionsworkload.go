@@ -16,7 +16,7 @@ type Workload struct {
 	Classes          []string      `toml:"classes" doc:"kind of operations on each key: register, cas, append or mixed; further keys are like the last one in the list"`
 	Hot              sim.Ratio     `toml:"hot" doc:"fraction of operations that go to the first key"`
 	Interval         time.Duration `toml:"interval" doc:"least time from the beginning of one operation of a client to the next, at most 10000h"`
-	Pause            time.Duration `toml:"pause" doc:"time between a response and the client's next operation, at most 10000h; with noise, a random time around it"`
+	Pause            time.Duration `toml:"pause" doc:"time between a response and the client's next operation, at most 10000h; with random faults, a random time around it"`
 	AttemptTimeout   time.Duration `toml:"attempt_timeout" doc:"time that a client waits for a response before it asks another server; below the time of a commit, clients may get no responses, and no checker demands any"`
 	OperationTimeout time.Duration `toml:"operation_timeout" doc:"time after which a client gives up an operation, whose outcome is then unknown"`
 	Sticky           bool          `toml:"sticky" doc:"clients ask the server that answered last; if false, they ask the last known leader"`

@@ -95,7 +95,7 @@ func (v *Verdict) judgeSnapshots(c *Counts) {
 		return
 	}
 	const mostNames = 3
-	text := "snapshot code that never ran: " + list(idle[:min(len(idle), mostNames)])
+	text := "snapshot code that never ran to its end: " + list(idle[:min(len(idle), mostNames)])
 	if more := len(idle) - mostNames; more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}

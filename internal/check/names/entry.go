@@ -106,10 +106,10 @@ func EntryLines(name string, l Limits) []string {
 	}
 	lines := []string{"[[known]]", "finding = " + strconv.Quote(Listed(name)), EmptyReason, version}
 	if len(l.Symptoms) > 0 {
-		lines = append(lines, listLine("symptoms", l.Symptoms))
+		lines = append(lines, listLines("symptoms", l.Symptoms)...)
 	}
 	if len(l.Callers) > 0 {
-		lines = append(lines, listLine("callers", l.Callers))
+		lines = append(lines, listLines("callers", l.Callers)...)
 	}
 	return lines
 }

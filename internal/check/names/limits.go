@@ -128,11 +128,41 @@ func without(all, some []string) []string {
 	return slices.DeleteFunc(slices.Clone(all), func(one string) bool { return slices.Contains(some, one) })
 }
 
-// listLine returns a key of an entry with a list of texts.
-func listLine(key string, texts []string) string {
+// entryWidth is the number of columns above which a list of an entry has several lines.
+const entryWidth = 76
+
+// listLines returns a key of an entry with a list of texts. A long list has each text on its own lines.
+func listLines(key string, texts []string) []string {
 	var quoted []string
 	for _, text := range texts {
 		quoted = append(quoted, strconv.Quote(text))
 	}
-	return key + " = [" + strings.Join(quoted, ", ") + "]"
+	if line := key + " = [" + strings.Join(quoted, ", ") + "]"; len(line) <= entryWidth {
+		return []string{line}
+	}
+	lines := []string{key + " = ["}
+	for _, text := range quoted {
+		lines = append(lines, folded(text)...)
+	}
+	return append(lines, "]")
+}
+
+// folded returns the lines of a quoted element of a list. TOML drops a backslash at the end of a line, and the blanks after it.
+func folded(quoted string) (lines []string) {
+	const indent = "  "
+	if len(indent+quoted) < entryWidth {
+		return []string{indent + quoted + ","}
+	}
+	separator := " "
+	if strings.Contains(quoted, calledBySign) {
+		separator = calledBySign
+	}
+	line := indent + `""`
+	for i, part := range strings.SplitAfter(quoted+`"",`, separator) {
+		if i > 0 && len(line+part) >= entryWidth && part[0] != ' ' {
+			lines, line = append(lines, line+`\`), indent+indent
+		}
+		line += part
+	}
+	return append(lines, line)
 }

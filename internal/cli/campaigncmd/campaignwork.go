@@ -66,7 +66,10 @@ func (a *app) writeUntried(w io.Writer, u campaign.Finding, set []string) {
 	if u.Count == 0 {
 		return
 	}
-	layout.Item(w, "not tried: ", layout.Counted(u.Count, "further run")+" with a symptom of this finding, which may have another cause")
+	layout.Item(w, "not tried: ", layout.Counted(u.Count, "further run")+" with a symptom of this finding, which may have another cause; first seed "+scenarios.FormatSeed(u.Seed))
+	if a.isBrief() {
+		return
+	}
 	first := a.Hints(u.Scenario).Seed(u.Scenario, u.Seed, u.Options(set))[0]
 	fmt.Fprint(w, layout.CommandLines(campaign.Command{What: "try one", Line: first.Line}))
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/names"
 	"raftsim/internal/cli/layout"
 	"raftsim/internal/report/summary"
@@ -17,9 +18,10 @@ import (
 // entry is a finding in the summary, with the failures of Go tests that probably have its cause.
 type entry struct {
 	campaign.Kept
-	others  []string        // further tests
-	later   []campaign.Kept // see campaign.Finding.Follows
-	surplus int             // further failures without a seed file
+	others   []string        // further tests
+	later    []campaign.Kept // see campaign.Finding.Follows
+	sameExit []campaign.Kept // see withOneEntryPerExit
+	surplus  int             // further failures without a seed file
 }
 
 // entriesOf has the order of the first runs.
@@ -48,6 +50,39 @@ func entriesOf(s *campaign.Summary) (all []entry) {
 		}
 	}
 	return all
+}
+
+// withOneEntryPerExit adds each exit without a known cause to another entry with that exit. Two causes stay apart.
+func withOneEntryPerExit(entries []entry) (all []entry) {
+	entries = slices.Clone(entries)
+	slices.SortStableFunc(entries, func(a, b entry) int {
+		return cmp.Compare(evidence.One(!names.IsOfTrials(a.Identity)), evidence.One(!names.IsOfTrials(b.Identity)))
+	})
+	for _, e := range entries {
+		at := slices.IndexFunc(all, func(other entry) bool { return other.exit() == e.exit() })
+		if at < 0 || e.exit() == "" || names.IsOfTrials(e.Identity) {
+			all = append(all, e)
+		} else {
+			all[at].sameExit = append(all[at].sameExit, e.Kept)
+		}
+	}
+	return all
+}
+
+// exit returns the name that the log gives to the end of a program, or "".
+func (e entry) exit() string {
+	if v, _ := e.Result.Primary(); v.Signature() == "CRASH/program-ended" && strings.Count(names.Symptom(v), ": ") > 1 { // it has a message
+		return names.Symptom(v)
+	}
+	return ""
+}
+
+// shownEntries returns the entries of the summary.
+func (a *app) shownEntries(s *campaign.Summary) []entry {
+	if a.isBrief() {
+		return withOneEntryPerExit(entriesOf(s))
+	}
+	return entriesOf(s)
 }
 
 func (e entry) isRepeatedBy(k campaign.Kept) bool {

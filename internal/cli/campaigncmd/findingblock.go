@@ -50,10 +50,20 @@ func (a *app) findingDetails(s *campaign.Summary, e entry, f *campaignFlags) str
 	} else if isBrief && hasResult {
 		w.WriteString(summary.Items(summary.Brief(v)))
 	}
-	if v.Parts.IsCutShort {
-		runtext.Unfinished(w, e.Result, f.config.Known.LimitFor(e.Scenario, f.experiments), a.commands(e.Kept, f.set))
+	limit, next := f.config.Known.LimitFor(e.Scenario, f.experiments), a.nextForFinding(e.Kept, f)
+	switch {
+	case !isBrief:
+		runtext.Unfinished(w, e.Result, limit, a.commands(e.Kept, f.set))
+	case v.Parts.IsCutShort && e.Small != "":
+		layout.Item(w, "", runtext.UnfinishedWords(limit)+"; the command replay finishes it")
+	case v.Parts.IsCutShort:
+		layout.Item(w, "", runtext.UnfinishedWords(limit))
+		next = campaign.Command{What: "finish", Line: a.commands(e.Kept, f.set)[0].Line}
 	}
 	a.writeUntried(w, s.UntriedLike(e.Identity), f.set)
+	for _, k := range e.sameExit {
+		layout.Item(w, "", fmt.Sprintf("the same exit without a known cause: %s, first seed %s", layout.Counted(k.Count, "more run"), scenarios.FormatSeed(k.Seed)))
+	}
 	if !isTest && len(s.Scenarios) > 1 {
 		for _, place := range a.places(s, e.Identity, f.set) {
 			layout.Item(w, "", place.Words())
@@ -75,6 +85,9 @@ func (a *app) findingDetails(s *campaign.Summary, e entry, f *campaignFlags) str
 	if isBrief {
 		a.writeCase(w, s, e.Kept, f)
 	}
+	if isBrief && next.Line != "" {
+		fmt.Fprint(w, layout.CommandLines(next))
+	}
 	return w.String()
 }
 
@@ -84,7 +97,7 @@ func writeLimitations(w io.Writer, v checker.Violation) {
 	}
 }
 
-// writeCase says what limits the seed file of a finding, and gives the command for it.
+// writeCase says what limits the seed file of a finding.
 func (a *app) writeCase(w io.Writer, s *campaign.Summary, k campaign.Kept, f *campaignFlags) {
 	if k.Before != "" && a.Subject().Reporter == nil {
 		layout.Item(w, "", summary.KnownBefore(k.Before))
@@ -108,8 +121,5 @@ func (a *app) writeCase(w io.Writer, s *campaign.Summary, k campaign.Kept, f *ca
 	}
 	if a.Subject().Reporter != nil {
 		fmt.Fprint(w, a.Subject().Reporter.Details(k))
-	}
-	if c := a.nextForFinding(k, f); c.Line != "" {
-		fmt.Fprint(w, layout.CommandLines(c))
 	}
 }

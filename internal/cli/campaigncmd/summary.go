@@ -90,7 +90,7 @@ func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary 
 		sum.Next = a.Program() + " --cluster . campaign mixed"
 		sum.Verdict = a.VerdictLines(a.campaignWords(s, f) + ", but the servers of cluster.toml did not run")
 	}
-	for _, finding := range entriesOf(s) {
+	for _, finding := range a.shownEntries(s) {
 		line := finding.ranked()
 		line.Text = fmt.Sprintf("%s in %d of %s", finding.Identity+f.night.label(finding.Identity), finding.Count, layout.Counted(s.Runs, "run"))
 		if finding.Diagnosis.Class != 0 {
@@ -232,7 +232,8 @@ func (a *app) runsWords(s *campaign.Summary, out string) string {
 	if a.Subject().Reporter != nil {
 		text += fmt.Sprintf("%d failed (%s)", violations, layout.Counted(uint64(len(entriesOf(s))+len(unlisted(s))), "distinct failure"))
 	} else {
-		text += fmt.Sprintf("%s of %s", layout.Counted(violations, "violation"), layout.Counted(uint64(len(s.Findings)+len(s.Surplus)), "kind"))
+		repeated := len(entriesOf(s)) - len(a.shownEntries(s))
+		text += fmt.Sprintf("%s of %s", layout.Counted(violations, "violation"), layout.Counted(uint64(len(s.Findings)+len(s.Surplus)-repeated), "kind"))
 	}
 	if undecided > 0 {
 		text += fmt.Sprintf(", %d inconclusive", undecided)

@@ -43,7 +43,7 @@ func nightChecks(m *nightreport.Report, o *nightreport.Outline) (all []check) {
 		}
 	}
 	if m.Evidence.Lacks() && whole.code != 0 {
-		whole.title = "a check had nothing to judge"
+		whole.title = "a check had nothing to check"
 	}
 	if m.Lost {
 		whole.title = "the store was lost"

@@ -16,7 +16,7 @@ const nightWithList = "--cluster . --faults power campaign mixed --seeds 3-4 --w
 
 // paste replaces the known list by the entries of an output.
 func paste(out string) {
-	entries := regexp.MustCompile(`(?m)^  \[\[known\]\]\n(  [a-z]+ = .*\n)+`).FindAllString(out, -1)
+	entries := regexp.MustCompile(`(?m)^  \[\[known\]\]\n(  ([a-z]+ = .*|  .*|\])\n)+`).FindAllString(out, -1)
 	must(0, os.WriteFile("known.toml", []byte(strings.Join(entries, "")), 0o644))
 }
 

@@ -128,7 +128,7 @@ func TestExperimentsCanBeCutShort(t *testing.T) {
 		out := simrun(t, cli.ExitViolation, "replay run.seed --experiments off", off+" finish: ")
 		simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), cause)
 		simrun(t, cli.ExitViolation, "--cluster . run mixed --seed 3 --experiments off", off+" finish: ", " run mixed --seed 3 tested: ")
-		simrun(t, cli.ExitViolation, "--cluster . campaign mixed --seeds 3 --experiments off", off+" finish: ", "explain: ", "-small.seed")
+		simrun(t, cli.ExitViolation, "--cluster . campaign mixed --seeds 3 --experiments off", off, "explain: ", "-small.seed")
 	}
 	simrun(t, cli.ExitUsage, "replay run.seed --experiments never", "must be a time like 30s, off, or all")
 }

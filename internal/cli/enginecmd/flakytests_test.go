@@ -319,7 +319,7 @@ func TestLikeGoTest(t *testing.T) {
 	} {
 		simrun(t, cli.ExitViolation, "test -v -run "+line, parts...)
 	}
-	simrun(t, cli.ExitViolation, "report failed", "Failed tests", "TEST/failed: TestSilent", "seen: TestSilent", "goroutine leaks (--leaks)", "delays above 10ms")
+	simrun(t, cli.ExitViolation, "report failed", "Failed tests", "TEST/failed: TestSilent", "seen: TestSilent", "1 more (-v)", "delays above 10ms")
 
 	// A known failure hides neither the same message in another test, nor another assertion of its own test.
 	const known = "[[known]]\nreason = \"flaky\"\nfinding = 'TEST/failed: TestOne: t.Errorf(\"got %d\", 1)'\n" +

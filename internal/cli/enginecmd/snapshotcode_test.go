@@ -47,7 +47,7 @@ func TestSnapshotCodeThatNeverRan(t *testing.T) {
 
 	declare(`unused = ["main.compactLog"]`) // it does not excuse the other one
 	for _, command := range []string{"--cluster . " + campaign + " --store store", "report store"} {
-		simrun(t, cli.ExitPass, command, "not checked: snapshot code that never ran: main.snapshot", line)
+		simrun(t, cli.ExitPass, command, "not checked: snapshot code that never ran to its end: main.snapshot", line)
 	}
 	wantGap(campaign, true)
 	wantGap(campaign+" --server-arg all", false)

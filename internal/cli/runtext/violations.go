@@ -33,12 +33,16 @@ func Unfinished(w io.Writer, res *scenarios.Result, limit further.Limit, command
 	if v, _ := res.Primary(); !v.Parts.IsCutShort || len(commands) == 0 {
 		return
 	}
-	state := "cut short"
-	if limit == further.Off {
-		state = "off"
-	}
-	layout.Item(w, "the search for its cause was ", state)
+	layout.Item(w, "", UnfinishedWords(limit))
 	fmt.Fprint(w, layout.CommandLines(campaign.Command{What: "finish", Line: commands[0].Line}))
+}
+
+// UnfinishedWords says why a finding may lack its cause.
+func UnfinishedWords(limit further.Limit) string {
+	if limit == further.Off {
+		return "the search for its cause was off"
+	}
+	return "the search for its cause was cut short"
 }
 
 // ExplainedFaults is the most faults with which the case of an unfinished search is worth explaining.

@@ -43,7 +43,7 @@ func messageWords(plain *sim.Vocabulary, d sim.Disturbance) string {
 }
 
 func momentWords(plain *sim.Vocabulary, d sim.Disturbance) string {
-	text := strings.Replace(sentences.Of(plain, d), " in term ", " in its life ", 1)
+	text := strings.Replace(sentences.Of(plain, d), " in term ", " after its start number ", 1)
 	if d.Key.Subject().Kind == uint8(server.MomentRecovered) {
 		text = strings.Replace(text, "it is at the moment recovered", "it has committed a command in a recovery, and has told no other server", 1)
 	}

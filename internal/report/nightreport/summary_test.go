@@ -52,23 +52,25 @@ func TestAGreenNightOfTestsSaysWhatItHasLeftOut(t *testing.T) {
 		return store.Scope{evidence.DemandTimeout: -1, evidence.DemandLeaks: leaks, evidence.DemandDelay: int64(delay)}
 	}
 	night.Plans[0].Scopes = map[string]store.Scope{"a": scope(1, time.Second), "b": scope(0, time.Millisecond), "servers": {"window": 1}}
-	const others = "whether each spec of Ginkgo ran (a suite is one test); packages in which no test ran: idle; 1 skipped test;"
 	check := func(want string) {
 		t.Helper()
-		if got := shortText(New(h, Place{})); !strings.Contains(got, "not checked: data races (--race); "+want+others) {
-			t.Errorf("want %q in:\n%s", want+others, got)
+		got := shortText(New(h, Place{}))
+		for part := range strings.SplitSeq(want+"whether each spec of Ginkgo ran; packages in which no test ran: idle; 1 skipped test; data races", "; ") {
+			if !strings.Contains(got, part) {
+				t.Errorf("want %q in:\n%s", part, got)
+			}
 		}
 	}
-	check("goroutine leaks (--leaks); goroutine delays above 1ms (--max-delay); ")
+	check("1 more (-v); goroutine delays above 1ms; ")
 
 	counts.Leaked.Add("b TestB: waits", 1)
 	night.Plans[0].Scopes["b"][evidence.DemandSkip+"Slow"] = -1
-	check("goroutine leaks, although there are some (--leaks); goroutine delays above 1ms (--max-delay); the tests that -run or -skip leaves out; ")
+	check("goroutine leaks, although there are some (--leaks); goroutine delays above 1ms; the tests that -run or -skip leaves out; ")
 
 	second := night.Plans[0]
 	second.Scopes = map[string]store.Scope{"b": scope(1, time.Minute)}
 	night.Plans = append(night.Plans, second)
-	check("goroutine delays above 1s (--max-delay); ")
+	check("goroutine delays above 1s; ")
 }
 
 func TestAnOlderCaseGivesNoOutdatedCauseOrAdvice(t *testing.T) {

@@ -40,7 +40,7 @@ func TestAPassHasOneWidthAndNamesEachGap(t *testing.T) {
 	long := strings.Repeat("word ", 30)
 	s := Summary{
 		Subject: "the servers", Evidence: evidence.Judge(&counts), SelfCheck: &evidence.Control{Result: evidence.Noticed},
-		Known: []Known{{Name: long}}, Warnings: []string{"warning: b " + long}, Next: "simrun", Verdict: "20 runs: all pass\n", Passed: true,
+		Known: []Known{{Name: long}}, Warnings: []string{"warning: b " + long}, Next: "simrun", Verdict: "20 runs: all pass\n", Passed: true, Verbose: true,
 	}
 	want := []string{"(--race)", "(set progress", "(set leads)", "(set inspect)", "full-disk", "warning: b"}
 	s.Exemptions.Add(checker.ExemptOnlyAfterFaults)
@@ -119,5 +119,22 @@ func TestRunsWithoutAnOrderOfTransactionsShow(t *testing.T) {
 	s := Summary{Evidence: evidence.Judge(&counts)}
 	if got := strings.Join(s.unchecked(), "; "); !strings.Contains(got, "in 2 runs, anomalies") {
 		t.Error(got)
+	}
+}
+
+func TestABriefSummaryCutsOnlyGapsOfLiveness(t *testing.T) {
+	counts := evidence.Counts{Runs: 20, ManyServers: 20, WithFaults: 20, Formed: 20, Struck: 20, InFaults: 1}
+	counts.Faults.Add("full-disk", 0)
+	counts.Answered.Add("get", 1)
+	counts.AddNeed(evidence.Need{Name: "a-new-kind", Text: "large values", Help: "set size (in bytes)", Optional: true})
+	counts.AddNeed(evidence.Need{Name: "fault-tolerance", Text: "service while a minority is out", Optional: true})
+	s := Summary{Evidence: evidence.Judge(&counts)}
+	s.Exemptions.Add(checker.ExemptOnlyAfterFaults)
+	want := []string{
+		"failovers, terms and setups (set leads)", "equal replicas (set inspect)", "large values (set size (in bytes))",
+		"faults that never took effect: full-disk", "data races", "member replacement", "2 more (-v)",
+	}
+	if got := s.unchecked(); !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
 	}
 }

@@ -12,47 +12,37 @@ import (
 	"raftsim/sim"
 )
 
-// unchecked returns what the runs say nothing about. Brackets have the flag or the key that changes that.
-func (s *Summary) unchecked() (items []string) {
-	if v := s.Evidence; v.HasRuns() {
-		thin := slices.Clone(v.Thin)
-		if at := slices.IndexFunc(thin, func(g evidence.Gap) bool { return g.Name == evidence.NoSnapshot }); at >= 0 {
-			items = append(items, thin[at].Brief())
-			thin = slices.Delete(thin, at, at+1)
+// gaps returns what the runs say nothing about. Brackets have the flag or the key that changes that.
+func (s *Summary) gaps() (all []gap) {
+	addIf := func(applies bool, r rank, texts ...string) {
+		for _, text := range texts {
+			if applies {
+				all = append(all, gap{rank: r, text: text})
+			}
 		}
-		if v.Counts.Runs > 0 && v.Counts.WithFaults+v.Counts.Disturbed == 0 {
-			items = append(items, "any fault (scenario mixed)")
-		}
-		if v.Counts.WithC > 0 {
-			items = append(items, uncheckedInC(&v.Counts)...)
-		} else if v.Counts.WithRace == 0 {
-			items = append(items, "data races (--race)")
-		}
-		if s.Exemptions.Has(checker.ExemptOnlyAfterFaults) {
-			items = append(items, "availability during faults (set progress in cluster.toml)")
-		}
-		if v.Counts.ManyServers > 0 && v.Counts.WithOperator == 0 {
-			items = append(items, "member replacement (add [operator])")
-		}
-		if v.Counts.WithoutFind > 0 {
-			items = append(items, "that the member list changes (add find to [operator])")
-		}
-		if v.Counts.WithUnwatchedEnd > 0 {
-			items = append(items, "accesses past the end of a mapped file (set cgo = true, or the kernel's shmem_enabled to never)")
-		}
-		if runs := v.Counts.WithoutOrder; runs > 0 {
-			items = append(items, "in "+evidence.Counted(runs, "run")+", anomalies that only the exact search finds (it gave up: raise pause)")
-		}
-		gaps := v.Off
-		if !s.Failed {
-			gaps = slices.Concat(gaps, thin)
-		}
-		for _, gap := range gaps {
-			items = append(items, gap.Brief())
-		}
-		items = slices.Concat(items, s.TestFlags.unchecked(&v.Counts), uncheckedInTests(&v.Counts))
 	}
-	return slices.Concat(items, s.Unchecked, s.exempt())
+	if v := s.Evidence; v.HasRuns() {
+		c := &v.Counts
+		addIf(c.Runs > 0 && c.WithFaults+c.Disturbed == 0, neverRan, "any fault (scenario mixed)")
+		addIf(c.WithC > 0, ofEachSystem, uncheckedInC(c)...)
+		addIf(c.WithC == 0 && c.WithRace == 0, ofEachSystem, "data races (--race)")
+		addIf(s.Exemptions.Has(checker.ExemptOnlyAfterFaults), ofLiveness, "availability during faults (set progress in cluster.toml)")
+		addIf(c.ManyServers > 0 && c.WithOperator == 0, ofEachSystem, "member replacement (add [operator])")
+		addIf(c.WithoutFind > 0, checkIsOff, "that the member list changes (add find to [operator])")
+		addIf(c.WithUnwatchedEnd > 0, checkIsOff, "accesses past the end of a mapped file (set cgo = true, or the kernel's shmem_enabled to never)")
+		addIf(c.WithoutOrder > 0, checkIsOff, "in "+evidence.Counted(c.WithoutOrder, "run")+", anomalies that only the exact search finds (it gave up: raise pause)")
+		for _, g := range v.Off {
+			addIf(true, rankOf(g), g.Brief())
+		}
+		for _, g := range v.Thin {
+			addIf(!s.Failed, rankOf(g), g.Brief())
+			addIf(s.Failed && g.Name == evidence.NoSnapshot, neverRan, g.Text) // a failure may have ended that code
+		}
+		all = append(all, s.TestFlags.gaps(c)...)
+		addIf(true, ofThisSystem, uncheckedInTests(c)...)
+	}
+	addIf(true, ofThisSystem, s.Unchecked...)
+	return append(all, s.exempt()...)
 }
 
 // TestFlags has the flags that limit what Go tests can show.
@@ -62,21 +52,21 @@ type TestFlags struct {
 	Selects  bool // -run or -skip is set
 }
 
-func (f *TestFlags) unchecked(c *evidence.Counts) (items []string) {
+func (f *TestFlags) gaps(c *evidence.Counts) (all []gap) {
 	switch {
 	case f == nil:
 		return nil
 	case f.Leaks:
 	case len(c.Leaked) > 0:
-		items = append(items, "goroutine leaks, although there are some (--leaks)")
+		all = append(all, gap{rank: checkIsOff, text: "goroutine leaks, although there are some (--leaks)"})
 	default:
-		items = append(items, "goroutine leaks (--leaks)")
+		all = append(all, gap{rank: ofLiveness, text: "goroutine leaks (--leaks)"})
 	}
-	items = append(items, fmt.Sprintf("goroutine delays above %v (--max-delay)", f.MaxDelay))
+	all = append(all, gap{rank: ofEachSystem, text: fmt.Sprintf("goroutine delays above %v (--max-delay)", f.MaxDelay)})
 	if f.Selects {
-		items = append(items, "the tests that -run or -skip leaves out")
+		all = append(all, gap{rank: ofEachSystem, text: "the tests that -run or -skip leaves out"})
 	}
-	return items
+	return all
 }
 
 // uncheckedInTests names the Go tests that may not have run.
@@ -111,33 +101,37 @@ func uncheckedInC(c *evidence.Counts) []string {
 }
 
 // exempt puts the exemptions into plain words. Verbose reports and JSON have their names.
-func (s *Summary) exempt() (items []string) {
+func (s *Summary) exempt() (all []gap) {
+	add := func(r rank, text string) { all = append(all, gap{rank: r, text: text}) }
 	var byDesign []string
-	hasLiveness := false
+	hasLiveness, rankOfDesign := false, ofLiveness
 	for e := range s.Exemptions.All() {
 		switch {
 		case e == checker.ExemptOnlyAfterFaults && s.Evidence.HasRuns():
 		case excuses[e] != "":
 			byDesign = append(byDesign, excuses[e])
+			if e != checker.ExemptExitOnFullDisk && e != checker.ExemptExitOnDiskError {
+				rankOfDesign = ofEachSystem
+			}
 		case s.Evidence.HasRuns():
-			items = append(items, "in some runs, "+e.Subject()+" ("+e.Reason()+")")
+			add(ofThisSystem, "in some runs, "+e.Subject()+" ("+e.Reason()+")")
 		case slices.Contains(liveness, e):
 			hasLiveness = true
 		case e == checker.ExemptBrokenClocks:
-			items = append(items, "rules about time in runs with extreme clock skew")
+			add(ofEachSystem, "rules about time in runs with extreme clock skew")
 		case e == checker.ExemptVoidLeases:
-			items = append(items, "lease reads in runs with extreme clock skew or a stopped clock")
+			add(ofEachSystem, "lease reads in runs with extreme clock skew or a stopped clock")
 		default:
-			items = append(items, e.Subject()+" ("+e.Reason()+")")
+			add(ofThisSystem, e.Subject()+" ("+e.Reason()+")")
 		}
 	}
 	if hasLiveness {
-		items = append(items, "progress in parts of some runs (-v says why)")
+		add(ofLiveness, "progress in parts of some runs (-v says why)")
 	}
 	if len(byDesign) > 0 {
-		items = append(items, "exempt by design: "+strings.Join(byDesign, ", "))
+		add(rankOfDesign, "exempt by design: "+strings.Join(byDesign, ", "))
 	}
-	return items
+	return all
 }
 
 // liveness has the exemptions from rules about progress that the seeds of Raft cores choose. Most campaigns have several.

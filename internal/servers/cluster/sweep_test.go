@@ -26,7 +26,7 @@ func TestSweepStrikesCallsOfTheDisk(t *testing.T) {
 			continue
 		}
 		c, err := cat.Case("mixed", seed)
-		if err != nil || !strings.HasPrefix(s.drawn(c)[0], "profile: sweep, wide") {
+		if err != nil || !strings.HasPrefix(s.drawn(c)[0], "profile: sweep, most operations") {
 			t.Fatalf("seed %d: %v, %q", seed, err, s.drawn(c))
 		}
 		for _, sum := range []*evidence.Counts{&with, &without} {

@@ -73,7 +73,7 @@ func lengthOf(d sim.Disturbance) string { return sentences.Roughly(time.Duration
 func lifeWords(does string) func(*sim.Vocabulary, sim.Disturbance) string {
 	return func(_ *sim.Vocabulary, d sim.Disturbance) string {
 		s := d.Key.Subject()
-		return fmt.Sprintf("%s %s (in its life %d)", stage.NameOf(s.A), does, s.Epoch)
+		return fmt.Sprintf("after its start number %d, %s %s", s.Epoch, stage.NameOf(s.A), does)
 	}
 }
 

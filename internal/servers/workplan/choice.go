@@ -76,7 +76,7 @@ func (p *Plan) Sentence(d sim.Disturbance) string {
 	who := stage.NameOf(d.Key.Subject().A)
 	what, _, _ := strings.Cut(string(choiceFormat{p}.Append(nil, WithOnly(sim.Value{N: d.Value.N}, nil))), " after ")
 	if d.Value.At > 0 {
-		return fmt.Sprintf("%s asks for %s", who, what)
+		return fmt.Sprintf("%s asks for %s", who, strings.TrimSuffix(what, " cued"))
 	}
 	if c := ChoiceOf(d.Value.N); c.Cued {
 		return fmt.Sprintf("%s waits up to %v for a rare event at n%d and asks for %s", who, time.Duration(d.Value.For), c.Server, what)

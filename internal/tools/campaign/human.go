@@ -85,17 +85,17 @@ func signatures(violations []checker.Violation) []string {
 
 // caseSentence describes the case and its disturbances.
 func caseSentence(traits scenarios.Traits, v *sim.Vocabulary, c *scenarios.Case, res *scenarios.Result) string {
-	base := "a calm base"
+	base := "no random faults"
 	if c.Base.Noisy {
-		base = "the noise of seed " + scenarios.FormatSeed(c.Base.Seed)
+		base = "the random faults of seed " + scenarios.FormatSeed(c.Base.Seed)
 	}
-	text := fmt.Sprintf("Case: scenario %s, seed %s: %s and %s, %s of faults, %s", c.Scenario, scenarios.FormatSeed(c.Seed),
+	text := fmt.Sprintf("Case: scenario %s, seed %s: %s and %s, %s for faults, %s", c.Scenario, scenarios.FormatSeed(c.Seed),
 		evidence.Counted(c.Options.Cluster.Nodes, "server"), evidence.Counted(c.Options.Workload.Clients, "client"), c.Options.Run.Window, base)
 	if traits.RunsTests {
 		text = fmt.Sprintf("Case: the Go tests of %s, seed %s: %s", c.Scenario, scenarios.FormatSeed(c.Seed), base)
 	}
 	if n := len(c.Overrides); n > 0 {
-		text += " and " + evidence.Counted(n, "override")
+		text += ", and " + evidence.Counted(n, "line") + " under overrides"
 	}
 	if res.Virtual == 0 && res.Recorded == nil { // the result is only the essence of a run, or that of a hang
 		return text + "."

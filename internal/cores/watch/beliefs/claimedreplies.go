@@ -136,7 +136,7 @@ func (n *Server) JudgeCounters(c *server.Counters) {
 		{"ChunksSent", c.ChunksSent, s.chunks, s.chunks},
 	} {
 		if k.count < k.least || k.count > k.most {
-			n.Violated(checker.Liveness, "counter-untrue", "counts %d as %s; the judges have seen from %d to %d", k.count, k.name, k.least, k.most)
+			n.Violated(checker.Liveness, "counter-untrue", "counts %d as %s; the checkers have seen from %d to %d", k.count, k.name, k.least, k.most)
 		}
 	}
 }
