@@ -2,26 +2,14 @@ package checker
 
 import (
 	"fmt"
-	"strconv"
+	"slices"
 )
 
-// Describe appends one line about an operation: "c2#14 get k3 -> v:1f [step 120, 164]".
+// Describe appends one line about an operation: "c2#14 get k3 -> c1#2 [step 120, 164]". The name of a write stands for its value.
 func (h *History) Describe(dst []byte, o *Operation) []byte {
 	dst = fmt.Appendf(dst, "c%d#%d %s k%d", o.Client, o.Seq, o.Kind, o.Key)
-	switch o.Kind {
-	case OpPut:
-		dst = append(dst, ' ')
-		dst = h.describeState(dst, o.Written, o.wrote)
-	case OpAppend:
-		dst = fmt.Appendf(dst, " +%x", o.Written)
-	case OpDelete:
-		dst = append(dst, " leaving "...)
-		dst = h.describeState(dst, o.Written, o.wrote)
-	case OpCAS:
-		dst = append(dst, ' ')
-		dst = h.describeState(dst, o.Expected, o.expected)
-		dst = append(dst, " to "...)
-		dst = h.describeState(dst, o.Written, o.wrote)
+	if o.Kind == OpCAS {
+		dst = h.describeState(append(dst, " from "...), o.Expected, o.expected)
 	}
 	dst = append(dst, " -> "...)
 	switch {
@@ -57,15 +45,12 @@ func (h *History) describeState(dst []byte, cell uint64, s span) []byte {
 	words := h.at(s)
 	switch {
 	case cell == 0:
-		return append(dst, "never"...)
-	case !present(cell):
-		dst = append(dst, "missing:"...)
-		if len(words) > 0 {
-			dst = strconv.AppendUint(dst, words[0], 16)
-		}
-		return dst
+		return append(dst, "nothing"...)
+	case !present(cell) && len(words) > 0:
+		return h.describeWriter(append(dst, "nothing since "...), words[0], true)
+	case len(words) == 0:
+		return append(dst, "an empty value"...)
 	}
-	dst = append(dst, "v:"...)
 	if hidden := len(words) - wordsShown; hidden > 0 {
 		dst = fmt.Appendf(dst, "(%d).", hidden)
 		words = words[hidden:]
@@ -74,7 +59,17 @@ func (h *History) describeState(dst []byte, cell uint64, s span) []byte {
 		if i > 0 {
 			dst = append(dst, '.')
 		}
-		dst = strconv.AppendUint(dst, word, 16)
+		dst = h.describeWriter(dst, word, false)
 	}
 	return dst
+}
+
+// describeWriter names the operation that has written a word. It looks at the newest ones first, because most reads see those.
+func (h *History) describeWriter(dst []byte, word uint64, isDelete bool) []byte {
+	for i := len(h.ops) - 1; i >= 0; i-- {
+		if o := &h.ops[i]; (o.Kind == OpDelete) == isDelete && slices.Contains(h.at(o.wrote), word) {
+			return fmt.Appendf(dst, "c%d#%d", o.Client, o.Seq)
+		}
+	}
+	return fmt.Appendf(dst, "(no client wrote %#x)", word)
 }

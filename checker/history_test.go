@@ -135,21 +135,21 @@ func TestHistoryLines(t *testing.T) {
 		c1#2 cas 3 1f>20 ; c1#2 swapped
 		c1#3 cas 3 1f>21 ; c1#3 saw 20
 		c1#4 append 3 22 ; c1#4 ok
-		c1#5 get 3 ; c1#5 saw 1.2.3.4.5.6
+		c1#5 get 3 ; c1#5 saw 1.2.1f.20.22.7
 		c1#6 delete 3 7 ; c1#6 ok
 		c1#7 get 3 ; c1#7 saw !7
 		c1#8 get 4 ; c1#8 saw never
 		c1#9 cas 3 !7>23`)
 	want := []string{
-		"c1#1 put k3 v:1f -> ok [step 1, 2]",
-		"c1#2 cas k3 v:1f to v:20 -> swapped [step 3, 4]",
-		"c1#3 cas k3 v:1f to v:21 -> saw v:20 [step 5, 6]",
-		"c1#4 append k3 +22 -> ok [step 7, 8]",
-		"c1#5 get k3 -> v:(2).3.4.5.6 [step 9, 10]",
-		"c1#6 delete k3 leaving missing:7 -> ok [step 11, 12]",
-		"c1#7 get k3 -> missing:7 [step 13, 14]",
-		"c1#8 get k4 -> never [step 15, 16]",
-		"c1#9 cas k3 missing:7 to v:23 -> unknown [step 17, ...]",
+		"c1#1 put k3 -> ok [step 1, 2]",
+		"c1#2 cas k3 from c1#1 -> swapped [step 3, 4]",
+		"c1#3 cas k3 from c1#1 -> saw c1#2 [step 5, 6]",
+		"c1#4 append k3 -> ok [step 7, 8]",
+		"c1#5 get k3 -> (2).c1#1.c1#2.c1#4.(no client wrote 0x7) [step 9, 10]",
+		"c1#6 delete k3 -> ok [step 11, 12]",
+		"c1#7 get k3 -> nothing since c1#6 [step 13, 14]",
+		"c1#8 get k4 -> nothing [step 15, 16]",
+		"c1#9 cas k3 from nothing since c1#6 -> unknown [step 17, ...]",
 	}
 	for i := range want {
 		if got := string(h.Describe(nil, h.At(i))); got != want[i] {

@@ -131,9 +131,9 @@ func TestExplanationIsShort(t *testing.T) {
 	}
 	v := r.Violations[0]
 	want := "k3 has no legal order once c3#1 returned: " +
-		"c1#30 put k3 v:1e -> ok [step 117, 119]; " +
-		"c1#36 put k3 v:24 -> ok [step 141, 143]; " +
-		"c3#1 get k3 -> v:1e [step 161, 162]"
+		"c1#30 put k3 -> ok [step 117, 119]; " +
+		"c1#36 put k3 -> ok [step 141, 143]; " +
+		"c3#1 get k3 -> c1#30 [step 161, 162]"
 	if v.Step != 162 || v.Detail != want {
 		t.Errorf("step %d: %s\nwant %s", v.Step, v.Detail, want)
 	}

@@ -120,8 +120,8 @@ func TestReadsAreTold(t *testing.T) {
 	var h History
 	script(t, &h, "c1#1 current 1; c1#1 saw a @7 out; c1#2 stale 1; c1#2 saw b @3; c1#3 stale 1")
 	want := []string{
-		"c1#1 get k1 -> v:a (current at index 7, out of contract) [step 1, 2]",
-		"c1#2 get k1 -> v:b (stale at index 3) [step 3, 4]",
+		"c1#1 get k1 -> (no client wrote 0xa) (current at index 7, out of contract) [step 1, 2]",
+		"c1#2 get k1 -> (no client wrote 0xb) (stale at index 3) [step 3, 4]",
 		"c1#3 get k1 -> unknown [step 5, ...]",
 	}
 	for i := range want {

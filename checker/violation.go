@@ -155,16 +155,18 @@ type MissingSync struct {
 	Identity string `json:"identity,omitempty"` // of the finding; "" if no such call was found
 	Call     string `json:"call,omitempty"`     // write, mapped write, resize, creation, rename or removal
 	Path     string `json:"path,omitempty"`     // of its file
-	Needs    string `json:"needs,omitempty"`    // a sync of the "file", or of its "folder"
-	Function string `json:"function,omitempty"` // that makes the call; "" in a program without symbols
-	File     string `json:"file,omitempty"`     // of that function
-	Line     int    `json:"line,omitempty"`     // of the call; 0 outside Go
-	Stack    string `json:"stack,omitempty"`    // the innermost call and its main callers, for people
-	Callers  string `json:"callers,omitempty"`  // a checksum for each stack of such a lost call, with spaces between them
-	Node     uint64 `json:"node,omitempty"`     // the server that has lost power
-	At       int64  `json:"at_ns,omitempty"`    // the time of that, in virtual nanoseconds
-	Trials   int    `json:"trials,omitempty"`   // the further runs until it was known
-	Symptom  string `json:"symptom,omitempty"`  // the kind of harm, as a known entry lists it
+	// OtherPaths is set if the trials have not shown which file matters. It has further files of such calls, for people.
+	OtherPaths string `json:"other_paths,omitempty"`
+	Needs      string `json:"needs,omitempty"`    // a sync of the "file", or of its "folder"
+	Function   string `json:"function,omitempty"` // that makes the call; "" in a program without symbols
+	File       string `json:"file,omitempty"`     // of that function
+	Line       int    `json:"line,omitempty"`     // of the call; 0 outside Go
+	Stack      string `json:"stack,omitempty"`    // the innermost call and its main callers, for people
+	Callers    string `json:"callers,omitempty"`  // a checksum for each stack of such a lost call, with spaces between them
+	Node       uint64 `json:"node,omitempty"`     // the server that has lost power
+	At         int64  `json:"at_ns,omitempty"`    // the time of that, in virtual nanoseconds
+	Trials     int    `json:"trials,omitempty"`   // the further runs until it was known
+	Symptom    string `json:"symptom,omitempty"`  // the kind of harm, as a known entry lists it
 	// IsRecovery says that no sync can help, because the violation also shows if the server is killed just before the call.
 	// Identity and Needs are then "".
 	IsRecovery bool `json:"recovery,omitempty"`

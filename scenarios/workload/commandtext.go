@@ -2,6 +2,7 @@ package workload
 
 import (
 	"bytes"
+	"encoding/binary"
 	"fmt"
 	"strconv"
 	"unicode/utf8"
@@ -67,8 +68,15 @@ func (s *customSession) DescribeCommand(dst, command []byte) []byte {
 
 // DescribeCommand implements CommandDescriber.
 func (s *kvSession) DescribeCommand(dst, command []byte) []byte {
-	if c, err := statemachine.DecodeCommand(command); err == nil {
+	const wordBytes = 8
+	switch c, err := statemachine.DecodeCommand(command); {
+	case err != nil:
+		return dst
+	case c.Op == statemachine.OpDelete:
+		return fmt.Appendf(dst, "%s %s k%d", writerOf(c.Tombstone), c.Op, c.Key)
+	case len(c.Value) == wordBytes:
+		return fmt.Appendf(dst, "%s %s k%d", writerOf(binary.BigEndian.Uint64(c.Value)), c.Op, c.Key)
+	default:
 		return c.AppendText(dst)
 	}
-	return dst
 }

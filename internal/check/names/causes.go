@@ -214,7 +214,7 @@ func Cause(v checker.Violation) string {
 	if m.IsRecovery {
 		return sim.Printable(fmt.Sprintf("The server cannot recover from the state of %s before the %s%s. The power loss of n%d at %v undoes that call. "+
 			"A sync alone cannot fix this, because the run fails in the same way if n%[4]d is killed just before the call.",
-			m.Path, m.Call, prefixed(" in ", m.Stack), m.Node, sim.Time(m.At)))
+			pathsOf(m), m.Call, prefixed(" in ", m.Stack), m.Node, sim.Time(m.At)))
 	}
 	if race := briefRace(v.Race); race != "" {
 		return "The failure goes away without this hold: " + race + "."
@@ -226,7 +226,7 @@ func Cause(v checker.Violation) string {
 		return ""
 	}
 	return sim.Printable(fmt.Sprintf("A sync of the %s is missing after the %s of %s%s. If that call survives the power loss of n%d at %v, the failure goes away.",
-		m.Needs, m.Call, m.Path, prefixed(" in ", m.Stack), m.Node, sim.Time(m.At)))
+		m.Needs, m.Call, pathsOf(m), prefixed(" in ", m.Stack), m.Node, sim.Time(m.At)))
 }
 
 // BriefCause is Cause without the experiment. The sync can belong to any function of the stack.
@@ -234,13 +234,15 @@ func BriefCause(v checker.Violation) string {
 	m := v.MissingSync
 	if m.IsRecovery {
 		return sim.Printable(fmt.Sprintf("the server cannot recover from the state of %s before the %s%s; a kill at that point has the same effect, so a sync alone cannot fix this",
-			m.Path, m.Call, prefixed(" in ", m.Stack)))
+			pathsOf(m), m.Call, prefixed(" in ", m.Stack)))
 	}
 	if m.Identity == "" {
 		return briefRace(v.Race)
 	}
-	return sim.Printable(fmt.Sprintf("no sync of the %s after the %s of %s%s", m.Needs, m.Call, m.Path, prefixed(" in ", m.Stack)))
+	return sim.Printable(fmt.Sprintf("no sync of the %s after the %s of %s%s", m.Needs, m.Call, pathsOf(m), prefixed(" in ", m.Stack)))
 }
+
+func pathsOf(m checker.MissingSync) string { return m.Path + prefixed(" or ", m.OtherPaths) }
 
 func prefixed(prefix, text string) string {
 	if text == "" {

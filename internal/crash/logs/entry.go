@@ -71,6 +71,20 @@ func WordsOfLine(line string) string {
 	return e.words()
 }
 
+// IsWarning reports whether a line has the level of a warning or a higher one, or has no level and complains. A tab may have
+// become four blanks. An indented line only continues an entry.
+func IsWarning(line string) bool {
+	if line == "" || isIndented(line) {
+		return false
+	}
+	e := Entry{Line: strings.ReplaceAll(line, "    ", "\t")}
+	e.parse()
+	if e.level == noLevel {
+		e.takeForeignLevel(line)
+	}
+	return e.level >= warning || e.level == noLevel && (e.err != "" || complains.MatchString(line))
+}
+
 // joined puts a colon between those parts that are not empty, and leaves out a repetition.
 func joined(parts ...string) string {
 	parts = slices.DeleteFunc(parts, func(part string) bool { return part == "" })

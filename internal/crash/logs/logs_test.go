@@ -248,3 +248,23 @@ func TestLabelsNameNoRecoveredPanic(t *testing.T) {
 		t.Errorf("got %+v", all)
 	}
 }
+
+func TestWarningsAreKnownInEachFormat(t *testing.T) {
+	for line, want := range map[string]bool{
+		"2000/01/01 00:00:01 WRN no table":           true,
+		"warn: no table name=\"a\"":                  true,
+		"2000-01-01T00:00:01Z    warn    no table":   true,
+		"time=1 level=ERROR msg=\"no table\"":        true,
+		"W0101 00:00:01.000 7 a.go:1] no table":      true,
+		"2000-01-01 00:00:01 E | db: no table":       true,
+		"[main] SEVERE no table":                     true,
+		"could not open the table":                   true,
+		"12:00AM INF requests that failed: 0":        false,
+		"Tier 1: 1 files, 100 bytes":                 false,
+		"    at db.Error.of(Error.java:3): an error": false,
+	} {
+		if IsWarning(line) != want {
+			t.Errorf("%s: want %v", line, want)
+		}
+	}
+}

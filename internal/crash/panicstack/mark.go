@@ -91,3 +91,15 @@ func Gist(message string) string {
 	}
 	return strings.Join(words, " ")
 }
+
+// WithoutFolders returns a function with the last element of its import path. A major version keeps its module: "badger/v4.Open".
+func WithoutFolders(function string) string {
+	beforeTypes, _, _ := strings.Cut(function, "[")
+	start := strings.LastIndexByte(beforeTypes, '/') + 1
+	pkg, _, _ := strings.Cut(function[start:], ".")
+	isVersion := len(pkg) > 1 && strings.TrimRight(pkg, "0123456789") == "v"
+	if isVersion && start > 0 {
+		start = strings.LastIndexByte(function[:start-1], '/') + 1
+	}
+	return function[start:]
+}

@@ -32,3 +32,13 @@ func TestGistHasNoValues(t *testing.T) {
 		}
 	}
 }
+
+func TestAMajorVersionKeepsItsModule(t *testing.T) {
+	for function, want := range map[string]string{
+		"x.org/badger/v4.(*DB).Open": "badger/v4.(*DB).Open", "x.org/badger/v4/table.Open": "table.Open", "main.must[x.org/a.T]": "main.must[x.org/a.T]",
+	} {
+		if got := WithoutFolders(function); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -189,7 +189,7 @@ var table = []room{
 	{name: "internal/past/oldnames", floor: 6, imports: []string{"checker", "internal/check/names"}}, // only the readers of files import it
 	{name: "internal/store/plaindata", floor: 6},
 	{name: "internal/store/night", floor: 6, below: 6, imports: []string{"internal/store", "internal/tools/campaign", "internal/tools/explain", "internal/tools/shrink", "internal/past/oldnames"}},
-	{name: "internal/tools/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/campaign"}},
+	{name: "internal/tools/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"internal/tools/campaign", "internal/crash/logs"}},
 	{name: "internal/check/machinecheck internal/run/testcache", floor: 5, imports: []string{"raft/statemachine"}},
 	{name: "internal/tools/application", floor: 5, imports: []string{"sim", "checker", "scenarios", "scenarios/workload", "internal/check/machinecheck", "internal/check/modelfault", "internal/cores/world"}},
 	{name: "internal/report/status", floor: 5, imports: []string{"sim"}},

@@ -136,7 +136,7 @@ func TestATitleBlamesNoFault(t *testing.T) {
 	}
 }
 
-func TestSnapshotsAndMilestonesAreSteps(t *testing.T) {
+func TestACrashHasItsSnapshotMilestoneAndWarning(t *testing.T) {
 	w := new(record.Writer)
 	w.AddProcess(1, "server")
 	w.Add(1, kind.Command, "", "args", []string{"server"})
@@ -144,10 +144,11 @@ func TestSnapshotsAndMilestonesAreSteps(t *testing.T) {
 	w.Add(1, string(kind.SnapshotTaken), "has written snapshot 9", "index", 9)
 	w.Add(1, string(kind.SnapshotRestored), "has restored snapshot 9", "index", 9)
 	w.Add(1, kind.Situation, "reaches it", "milestone", "caught up")
+	w.Add(1, kind.Log, "WRN no limit")
 	w.Add(1, kind.Panicked, "", "reason", "no key")
 	v := checker.Violation{Property: checker.Crash, Rule: "program-ended", Node: 1, Against: checker.Evidence{Kind: kind.Panicked}}
 	files := Files(w.Finish(record.Summary{System: "native", Verdict: "violation", Findings: []record.Finding{{Violation: v}}}), machinecopy.Moment{})
-	mustHave(t, files, "2. 0.000000 s: Wait until 1 has written snapshot 9.", "3. 0.000000 s: Wait until 1 has restored snapshot 9.",
+	mustHave(t, files, "2. 0.000000 s: Wait until 1 has restored snapshot 9.", "errors of 1:\n\n```text\n0.000000 s 1 WRN no limit\n```",
 		"See 1 reach its milestone `caught up`.", "1 restored the snapshot of index 9")
 }
 

@@ -87,7 +87,7 @@ func Files(rec *record.Record, at machinecopy.Moment) map[string][]byte {
 		r.add(onFurtherRuns + campaign.Markdown(remark) + ".")
 	}
 	if !why.Shrunk || rec.CutShort {
-		r.add("**This case is not fully shrunk:** the failure probably does not need all of these steps.")
+		r.add("**This case is not fully shrunk:** the failure may not need all of these steps.")
 	}
 	all := r.steps()
 	files["steps.md"] = []byte("# All steps\n\n" + numbered(all) + "\n")
@@ -171,6 +171,9 @@ func (r *report) addResult() {
 		seen = strings.Replace(seen, part, "", 1)
 	}
 	r.add("> "+campaign.Markdown(seen), campaign.Markdown(why.Why), "Expected: "+campaign.Markdown(expected(f)))
+	for _, excerpt := range why.Excerpts {
+		r.addLines(excerpt.Title, excerpt.Events)
+	}
 	for _, text := range why.Votes {
 		lines := strings.Split(text, "\n")
 		for i := range lines {
@@ -179,7 +182,7 @@ func (r *report) addResult() {
 		r.add(strings.Join(lines, "\n- "))
 	}
 	if len(why.Snapshots) > 0 {
-		r.add("These snapshots lie behind the state. They need not be the cause. " + campaign.Markdown(strings.Join(why.Snapshots, " ")))
+		r.add(campaign.Markdown(strings.Join(why.Snapshots, " ")))
 	}
 	if cause := names.CauseOrLocks(f.Violation); cause != "" {
 		r.add("## Cause", campaign.Markdown(cause))
@@ -198,20 +201,25 @@ func (r *report) addLogsAndStack() {
 			r.add(fmt.Sprintf("The client's record of %s#%d:", e.Proc, e.Int("number")), fenced("json", shortened(whole)))
 		}
 	}
-	var lines []string
-	for _, e := range r.why.LastLines {
-		if line := r.Event(e.Number); line != nil {
-			lines = append(lines, seconds(line.At)+" "+line.Proc+" "+shortened(line.Text))
-		}
-	}
-	if len(lines) > 0 {
-		r.add("The last distinct log lines:", fenced("text", strings.Join(lines, "\n")))
-	}
+	r.addLines("The last distinct log lines", r.why.LastLines)
 	if stack == "" {
 		r.add("This failure has no stack of its own. The file goroutines of each server has its stacks.")
 		return
 	}
 	r.add("The stack:", fenced("text", strings.TrimSpace(stack)))
+}
+
+// addLines quotes some events as the record has them.
+func (r *report) addLines(title string, events []explain.Event) {
+	var lines []string
+	for _, e := range events {
+		if line := r.Event(e.Number); line != nil {
+			lines = append(lines, seconds(line.At)+" "+line.Proc+" "+shortened(line.Text))
+		}
+	}
+	if len(lines) > 0 {
+		r.add(campaign.Markdown(title)+":", fenced("text", strings.Join(lines, "\n")))
+	}
 }
 
 func title(f record.Finding) string {

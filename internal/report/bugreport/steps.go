@@ -262,7 +262,7 @@ func (r *report) request(e *record.Event) (group, string) {
 	case r.partOf(e, kind.Abandoned).Kind != "":
 		return groupUnanswered, text + "The client gives up, and the outcome is unknown."
 	}
-	return groupUnanswered, text + "It gets no response."
+	return groupUnanswered, text + "It has no response by the end of the run."
 }
 
 func delay(e *record.Event) string {

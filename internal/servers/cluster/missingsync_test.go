@@ -243,7 +243,7 @@ func TestALeakedLockIsExplainedOnce(t *testing.T) {
 	}
 	var text strings.Builder
 	e.Write(&text, explain.TextOptions{})
-	first, _, _ := strings.Cut(text.String(), "Who waits for whom")
+	first, _, _ := strings.Cut(text.String(), "What each process was doing")
 	hasFirstFailure := strings.Contains(e.Needs[len(e.Needs)-1], "it fails at")
 	if !strings.Contains(first, "The cause\n") || strings.Count(first, "a long wait for a lock") != 1 || !hasFirstFailure {
 		t.Error(text.String())

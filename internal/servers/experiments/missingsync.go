@@ -176,6 +176,9 @@ func (s *syncSearch) find(v Shown, trace *SyncTrial) (found *cause, mayBeOther b
 			return nil, false
 		}
 	}
+	if found.symptom.Identity() != v.Identity() { // the loss of that file gives another failure
+		found.OtherPaths = trace.otherPaths(found.MissingSync, trace.losses[call.loss-1].lost)
+	}
 	return found, false
 }
 

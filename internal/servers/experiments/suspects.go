@@ -141,6 +141,7 @@ func (s *suspectSearch) blameOf(e names.Entry, t tried) blame {
 		return nil
 	}
 	found := &cause{MissingSync: t.missingSync(all[0].first, t.losses[all[0].loss-1])}
+	found.OtherPaths = t.otherPaths(found.MissingSync, t.losses[all[0].loss-1].steered)
 	for _, calls := range all {
 		t.addCaller(found, calls.first.Caller)
 	}

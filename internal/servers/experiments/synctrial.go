@@ -11,6 +11,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/check/names"
+	"raftsim/internal/crash/panicstack"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/variables"
@@ -153,7 +154,7 @@ func (t *SyncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSy
 	m.Function, m.File, m.Line = first.Name(), path.Base(first.File), first.Line
 	var calls []string
 	for _, f := range frames[:min(slices.Max(named)+2, len(frames))] { // the sync can belong to a wrapper, too
-		calls = append(calls, f.String())
+		calls = append(calls, withModule(f))
 	}
 	if extra := len(calls) - mostShownCalls; extra > 0 {
 		calls = slices.Replace(calls, 1, extra+2, "...")
@@ -163,6 +164,27 @@ func (t *SyncTrial) missingSync(c *files.Call, loss powerLoss) checker.MissingSy
 		m.Stack += ", " + child
 	}
 	return m
+}
+
+// withModule returns the text of a call. The name of a package that is a major version begins with its module.
+func withModule(f native.Call) string {
+	if module, _, isVersion := strings.Cut(panicstack.WithoutFolders(f.Package+"."), "/"); isVersion {
+		return module + "/" + f.String()
+	}
+	return f.String()
+}
+
+// otherPaths returns checker.MissingSync.OtherPaths. It has one file for each further extension.
+func (t *SyncTrial) otherPaths(m checker.MissingSync, lost []*files.Call) string {
+	var paths []string
+	extensions := []string{path.Ext(m.Path)}
+	for _, c := range lost {
+		call := t.diskCall(c)
+		if !slices.Contains(extensions, path.Ext(call.Path)) && names.MissingSync(call) == m.Identity {
+			paths, extensions = append(paths, call.Path), append(extensions, path.Ext(call.Path))
+		}
+	}
+	return strings.Join(paths, " or ")
 }
 
 // stackOf returns the stack with a number as a known entry has it.

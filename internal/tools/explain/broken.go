@@ -39,7 +39,7 @@ func (h *history) breaking() Event {
 // term, because the mistake is often that a server took it into account.
 func (h *history) message(e *record.Event) string {
 	name := e.Str("type")
-	if name == "" || sentences.IsPacket(name) {
+	if name == "" {
 		return "a message"
 	}
 	text := sentences.Message(name)
@@ -76,12 +76,10 @@ func (h *history) broken(last *Event) []string {
 	}
 	who, it := "The violation shows", "a process"
 	if len(last.Procs) > 0 {
-		if it = last.Procs[0]; last.server && !h.tie {
-			who, it = it+" broke the rule", "it"
-			if h.finding.Property == checker.Liveness { // another server may keep it from its progress
-				who = "The violation shows on " + last.Procs[0]
-			}
-		}
+		it = last.Procs[0]
+	}
+	if last.server && !h.tie {
+		who, it = who+" on "+it, "it"
 	}
 	when := " at " + seconds(last.At)
 	switch first := h.firstOfStep(h.shows); {
@@ -92,7 +90,7 @@ func (h *history) broken(last *Event) []string {
 	case first == nil:
 	case first.Proc == "" && (first.Str("what") == "deadline" || first.Str("what") == "faults-end"):
 		when += ", where all servers are compared"
-	case first.Proc != h.actor():
+	case first.Proc != h.actor(), sentences.IsPacket(first.Str("type")):
 	case first.Kind == kind.Delivered:
 		when += fmt.Sprintf(", when %s handled %s from %s", it, h.message(first), last.From)
 	case first.Str("what") == "sync":

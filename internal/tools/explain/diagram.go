@@ -44,9 +44,9 @@ func legend(w io.Writer, rows []row, logs bool) {
 		skipped += r.skipped
 	}
 	if skipped == 1 {
-		text += " 1 less relevant event is left out: --all shows it."
+		text += " 1 other event is left out: --all shows it."
 	} else if skipped > 1 {
-		text += fmt.Sprintf(" %d less relevant events are left out: --all shows them.", skipped)
+		text += fmt.Sprintf(" %d other events are left out: --all shows them.", skipped)
 	}
 	writeWrapped(w, "  ", "  ", text)
 }

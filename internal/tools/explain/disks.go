@@ -2,7 +2,6 @@ package explain
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"math/bits"
 	"path"
@@ -116,21 +115,6 @@ func (h *history) costOfDamage(e *record.Event, o *odd, operations []Operation) 
 	against := 3*btoi(e.At < o.since) + 3*btoi(isElsewhere) + 3*btoi(h.isForeign(path.Dir(file)))
 	named := 6*btoi(mentions(detail, file)) + 2*btoi(mentions(detail, path.Base(file))) + 4*btoi(mentions(file, h.names...))
 	return against - named - 6*btoi(mentions(detail, e.Strs("holds")...)) - 3*btoi(isTheirWrite)
-}
-
-// laterDamages returns the next lost or corrupted files of the servers that a user's checker names. That checker reads
-// the whole history, so its evidence can be newer than the operations that it names.
-func (h *history) laterDamages(operations []Operation) (all []string) {
-	if h.finding.Rule != ownJudge {
-		return nil
-	}
-	words := ownWords(&h.finding.Violation, operations)
-	for i := len(h.before); i < len(h.Events) && len(all) < maxDamages/2; i++ {
-		if e := &h.Events[i]; isDamage(e) && mentions(words, e.Proc) {
-			all = append(all, fmt.Sprintf("At %s %s %s.", seconds(e.At), e.Proc, sim.Printable(e.Text)))
-		}
-	}
-	return all
 }
 
 // takeDamages chooses the files of findDamages. The last one of each power loss counts the others.

@@ -9,6 +9,7 @@
 //
 // Events are selected by their kinds and values. Their texts are only compared with each other, to
 // find repetitions. Of a program's log lines, the numbers in them count too.
+// A sentence states what the record shows. It never gives the reason for which a program has acted, or has not acted.
 //
 // For real servers, the text follows the odd server (odd.go): the one that an inspection has found to differ, or else
 // those that faults have struck. It begins at the harm (harm.go), and follows the names in the violation through the logs of

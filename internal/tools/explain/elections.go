@@ -17,6 +17,11 @@ const (
 	maxFaultsOfALeader = 6 // the newest ones are shown
 )
 
+// ofElections has the properties whose violations an election can explain.
+var ofElections = []checker.Property{
+	checker.ElectionSafety, checker.Linearizability, checker.Durability, checker.SessionOrder, checker.StateMachineSafety,
+}
+
 // tenure is an election, and what follows it up to the next one: faults, the contradicted events, and the violation.
 type tenure []Event
 
@@ -26,10 +31,7 @@ func decides(e Event) bool { return e.Contradicted || e.Breaks }
 
 // tenures returns nil unless real servers break a rule that an election can explain. last is the violation.
 func (h *history) tenures(last Event) (all []tenure) {
-	safety := []checker.Property{
-		checker.ElectionSafety, checker.Linearizability, checker.Durability, checker.SessionOrder, checker.StateMachineSafety,
-	}
-	if h.System != realServers || !slices.Contains(safety, h.finding.Property) {
+	if h.System != realServers || !slices.Contains(ofElections, h.finding.Property) {
 		return nil
 	}
 	var events []Event

@@ -38,16 +38,15 @@ type Explanation struct {
 	Why        string
 	// Votes says for two leaders, and for similar violations, which votes each winner had. The further lines of a text are items.
 	Votes []string
-	// Snapshots says from which snapshots the wrong state of a real server comes. SnapshotSteps has the numbers of their events.
+	// Snapshots names the last snapshot that the real server with the wrong state has loaded. SnapshotSteps has the numbers of their events.
 	Snapshots     []string
 	SnapshotSteps []uint64
 	// Stack has the frames of a program that failed by itself: its own first, then those of the runtime.
 	// At a standstill, it says where the goroutines of programs wait.
 	Stack []string
 	// Losses says for a crash what the last power loss took from which file, and which write failed last.
-	// For a user's checker, it has what the servers that it names lost after the operations that it names.
 	Losses []string
-	// Waits says for a standstill which process waits for which one. Errors counts the errors that clients got.
+	// Waits has the open operations and connections of each process at a standstill. Errors counts the errors that clients got.
 	Waits, Errors []string
 	// Stopped is when the answers stopped at a standstill. It is 0 if the violation names no operation without an answer.
 	Stopped sim.Time
@@ -55,6 +54,8 @@ type Explanation struct {
 	Unanswered string
 	// LastLines has the last distinct log lines of a server that crashed, or of all servers at a standstill.
 	LastLines []Event
+	// Excerpts has the few events that a reader needs first, such as the last warnings of a process that has crashed.
+	Excerpts []Excerpt
 	// LeftOut says which events the record lacks; "" if it is whole.
 	LeftOut string
 	// Rare has the log lines that passing runs lack. It is nil without logs of real servers.
@@ -70,7 +71,6 @@ type Explanation struct {
 
 	rows       []row    // of Story
 	followed   []string // the words of Followed
-	origins    []string // see history.origins
 	goroutines []goroutines
 	drawsLogs  bool // Servers is a picture of logs
 	real       bool // the servers are those of a cluster.toml
@@ -194,8 +194,8 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 	e.tenures, e.Votes = h.tenures(last), h.votes()
 	e.addDetails(h, last)
 	e.addReports(h)
+	e.addExcerpts(h)
 	if e.real {
-		e.origins = h.origins(e.Operations)
 		e.Snapshots = h.snapshots(e.Operations)
 		e.SnapshotSteps = h.snapshotSteps
 		e.tellStory()
@@ -216,16 +216,15 @@ func (e *Explanation) addDetails(h *history, last Event) {
 		e.channels = h.testChannels()
 	case h.shows.Kind == kind.Completed && len(e.Operations) > 0:
 		e.Servers, e.drawsLogs = h.states()
-		e.Losses = h.laterDamages(e.Operations)
 	case f.Property == checker.Crash:
-		e.Stack, e.Losses, e.LastLines = h.stack(), h.losses(), h.lastLines(last.Procs, linesBeforeCrash)
+		e.Stack, e.Losses, e.LastLines = h.stack(), h.losses(), h.lastLines(last.Procs, linesBeforeCrash, anyLine)
 	case f.Property == checker.Liveness, f.Property == checker.Bound && e.real:
 		e.Servers, e.drawsLogs = h.states()
 		e.goroutines, e.Stopped, e.Unanswered = h.goroutines(), h.stopped(), h.unanswered()
 		for _, g := range e.goroutines {
 			e.Stack = append(e.Stack, g.String())
 		}
-		e.Waits, e.Errors, e.LastLines = h.waits(), h.errors(), h.lastLines(h.servers(), linesAtStandstill)
+		e.Waits, e.Errors, e.LastLines = h.waits(), h.errors(), h.lastLines(h.servers(), linesAtStandstill, anyLine)
 	}
 	e.Rare = h.rare(e)
 }

@@ -94,7 +94,7 @@ func TestNotShrunk(t *testing.T) {
 	text := explained(t, cat, c, "ES/term-went-back", TextOptions{Shrink: "simrun shrink a.seed"})
 	mustContain(t, text, "This case is not shrunk", "simrun shrink a.seed", "--all shows them",
 		"n1, n2, n3, n4 and n5 lose power at once", "starts with an empty log, in term 0",
-		"THIS BREAKS THE RULE: term 0 after term 1", "The term of a server never decreases", "n1 broke the rule at 2.6", "n1 leads term 1.")
+		"THIS BREAKS THE RULE: term 0 after term 1", "The term of a server never decreases", "shows on n1 at 2.6", "n1 leads term 1.")
 	if n := strings.Count(text, "\n"); n > 100 {
 		t.Errorf("%d lines", n)
 	}

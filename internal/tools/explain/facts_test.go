@@ -118,7 +118,7 @@ func TestRealLeadersShowWhatIsKnownOfTheirVotes(t *testing.T) {
 	p.add("west", kind.Led, "leads in term 2", "term", 2)
 	text := written(t, explanationOf(t, p.broken(checker.ElectionSafety, "west", first)), TextOptions{})
 	mustContain(t, text, "had counted: - at 0.001000, the vote of the member e5 west won term 2",
-		"a packet that east had sent at 0.001000", "about votes: - at 0.002000: got the vote of term 1")
+		"about votes: - at 0.002000: got the vote of term 1")
 }
 
 func TestADeleteContradictsTheReadOfAnOlderValue(t *testing.T) {
@@ -163,7 +163,7 @@ isolate n2 #0 = at 500ms for 10s both
 		t.Fatal(err)
 	}
 	at := slices.IndexFunc(r.Events, func(e record.Event) bool { return e.Str("name") == "isolate" })
-	if words := (&history{Record: r}).endsEarly(&r.Events[at]); !strings.Contains(words, "at 1s, cuts that short") {
+	if words := (&history{Record: r}).endsEarly(&r.Events[at]); !strings.Contains(words, "all faults end at 1s") {
 		t.Errorf("the fault ends with %q", words)
 	}
 }

@@ -34,7 +34,7 @@ func TestTheEndOfAllFaultsCutsOneShort(t *testing.T) {
 		p.FaultsEnd = sim.Time(p.now)
 		p.add("west", kind.Started, "starts again")
 		e := explanationOf(t, p.broken(checker.Crash, "west"))
-		if strings.Contains(e.Needs[1], "cuts that short") != want || strings.Contains(e.Events[0].Text, "cuts that short") != want {
+		if strings.Contains(e.Needs[1], "all faults end at") != want || strings.Contains(e.Events[0].Text, "all faults end at") != want {
 			t.Errorf("a fault of %d ns: %q, %q", lasts, e.Needs, e.Events[0].Text)
 		}
 	}
@@ -70,24 +70,6 @@ func TestNamesOfOperationsMeanNothingForAnOwnJudge(t *testing.T) {
 	}
 }
 
-func TestTheEndOfAllFaultsHealsALinkEarly(t *testing.T) {
-	for name, want := range map[string]bool{"isolate": true, "repartition": false, "clock-jump": false} {
-		p := newPlay()
-		p.timer("west")
-		p.add("", kind.Fault, "it strikes west", "name", name, "strikes", []string{"west"}, "for", int64(400e6))
-		if name != "clock-jump" {
-			p.add("east", kind.Link, "", "to", "west", "cut", 1)
-		}
-		p.timer("west")
-		p.FaultsEnd = sim.Time(p.now)
-		p.add("east", kind.Link, "", "to", "west", "cut", 0)
-		e := explanationOf(t, p.broken(checker.Crash, "west"))
-		if strings.Contains(e.Needs[1], "cuts that short") != want {
-			t.Errorf("%s: %q", name, e.Needs)
-		}
-	}
-}
-
 func TestARemovalIsNoFault(t *testing.T) {
 	for how, want := range map[string]string{"removal": "since a stop of ", "crash": "since a fault of "} {
 		p := newPlay()
@@ -106,5 +88,5 @@ func TestALogOfVotesIsReadFromTheLastStart(t *testing.T) {
 	p.log("east", "voted for west")
 	p.add("east", kind.Started, "starts again")
 	p.add("east", kind.Led, "leads in term 2", "term", 2)
-	mustContain(t, written(t, explanationOf(t, p.broken(checker.ElectionSafety, "east")), TextOptions{}), "it has logged none since it last started")
+	mustContain(t, written(t, explanationOf(t, p.broken(checker.ElectionSafety, "east")), TextOptions{}), "does not see which votes it counted")
 }

@@ -57,7 +57,7 @@ func (h *history) goroutinesOf(e *record.Event, stack string) goroutines {
 	calls = calls[max(first, 0):]
 	for _, frame := range calls[:min(len(calls), mostFrames)] {
 		function, place, _ := strings.Cut(frame, " ")
-		g.frames = append(g.frames, path.Base(function)+" "+place)
+		g.frames = append(g.frames, panicstack.WithoutFolders(function)+" "+place)
 	}
 	return g
 }

@@ -65,12 +65,6 @@ func TestFramesOfAStackTakeNoRows(t *testing.T) {
 	inOrder(t, written(t, e, TextOptions{All: true}), "IOException", "Snapshot.java")
 }
 
-func TestLaterLossOfANamedServerIsShown(t *testing.T) {
-	r := lostWrite().judged([2]uint64{1, 2})
-	r.Findings[0].Detail = "west has another revision 2"
-	inOrder(t, written(t, explanationOf(t, r), TextOptions{}), "What was lost later", "west loses 6 bytes of /wal")
-}
-
 func streams(p *play) {
 	var files []string
 	for i := range 40 {
@@ -168,7 +162,7 @@ func TestLossThatAWarningNamesIsShown(t *testing.T) {
 func TestExportIsAtTheLossThatMatters(t *testing.T) {
 	for damaged, want := range [][]string{
 		{"What else came before it", "loses /old", "--at before:0.100000,after:0.100000"},
-		{"Earlier damage", "loses /old", "since c1#1 began", "--at before:0.001000,after:0.001000"},
+		{"since c1#1 began", "loses /old", "--at before:0.001000,after:0.001000"},
 	} {
 		p := newPlay()
 		p.System, p.Noisy = realServers, true
@@ -186,7 +180,7 @@ func TestExportIsAtTheLossThatMatters(t *testing.T) {
 	}
 }
 
-func TestOriginAdviceAndFormerLeaderAreShown(t *testing.T) {
+func TestAdviceAndCutsAreShown(t *testing.T) {
 	r := unshrunk("v7 is back: c1#1 set -> ok [step 1, 2]. Check the operator", func(p *play) {
 		p.operation(1, 2, "west", "write", "v7")
 		p.add("east", kind.Led, "leads")
@@ -194,8 +188,7 @@ func TestOriginAdviceAndFormerLeaderAreShown(t *testing.T) {
 		p.add("east", kind.State, "runs")
 	})
 	r.Findings[0].Parts.Operations = ": c1#1 set -> ok [step 1, 2]"
-	inOrder(t, written(t, explanationOf(t, r), TextOptions{}), "v7 is back. Check the operator", "v7: at", "c1#2",
-		"east runs, cut off from west", "may still act as leader")
+	inOrder(t, written(t, explanationOf(t, r), TextOptions{}), "v7 is back. Check the operator", "east runs, cut off from west")
 }
 
 func TestLineOfALoopPrecedesTheAdvice(t *testing.T) {

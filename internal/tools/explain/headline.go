@@ -9,12 +9,18 @@ import (
 	"raftsim/internal/check/names"
 )
 
+const maxHeadlineLines = 10
+
 // headline returns the detail of the violation, without the operations that follow it with their times.
 func (e *Explanation) headline(p *page) string {
 	v := e.Violation.WithoutRemark()
 	v.Detail = names.AfterLocks(v)
 	before, advice := aroundOperations(v)
 	v.Detail = before
+	isCrash := len(e.Excerpts) > 0 && v.Property == checker.Crash
+	if short := p.short(before, maxHeadlineLines*Width); isCrash && short != before { // its warnings must be on the first screen
+		v.Detail = short + " (--all has the rest)"
+	}
 	if v.Rule != ownJudge || len(e.Operations) == 0 {
 		v.Detail += v.Parts.Operations
 	}

@@ -7,20 +7,26 @@ import (
 	"strings"
 
 	"raftsim/internal/run/kind"
+	"raftsim/scenarios/record"
 )
 
 // These are the numbers of distinct log lines in Explanation.LastLines, for each server.
 const linesBeforeCrash, linesAtStandstill = 6, 5
 
-// lastLines returns the last distinct log lines of servers. Lines that differ only in their numbers are one
+// lineTest selects log lines.
+type lineTest func(*record.Event) bool
+
+func anyLine(*record.Event) bool { return true }
+
+// lastLines returns the last distinct log lines of servers that fit. Lines that differ only in their numbers are one
 // line, and the newest stands for them. Times counts those since the last start of the server.
-func (h *history) lastLines(servers []string, most int) (all []Event) {
+func (h *history) lastLines(servers []string, most int, fits lineTest) (all []Event) {
 	for _, name := range servers {
 		var lines []Event
 		counts := true
 		for i := len(h.before) - 1; i >= 0 && (counts || len(lines) < most); i-- {
 			e := &h.before[i]
-			if e.Proc != name || e.Kind != kind.Log || !tells(e) {
+			if e.Proc != name || e.Kind != kind.Log || !tells(e) || !fits(e) {
 				counts = counts && (e.Proc != name || e.Kind != kind.Started)
 				continue
 			}

@@ -120,36 +120,19 @@ func (h *history) faults() (all []record.Event) {
 		e.Text += h.fileOfSync(&e) + cmp.Or(h.endsEarly(&e), h.startsOtherwise(&e))
 		if e.Int("timed") == 0 {
 			e.At = 0
-		} else if e.Int("for") == 0 && len(e.Strs("strikes")) == 1 && (i+1 == len(h.Events) || h.Events[i+1].Cause != e.Number) {
-			e.Text += "; no event follows from that"
 		}
 		all = append(all, e)
 	}
 	return append(all, untraced...)
 }
 
-// endsEarly returns words to append to a fault whose server or link is back before its time, because all faults end.
+// endsEarly returns words to append to a fault whose stated length goes beyond the end of all faults.
 func (h *history) endsEarly(fault *record.Event) string {
 	due := fault.At + sim.Time(fault.Int("for"))
 	if fault.At >= h.FaultsEnd || due <= h.FaultsEnd || fault.Int("message") == 1 {
 		return ""
 	}
-	struck, hasCut := fault.Strs("strikes"), false
-	mayBeReplaced := fault.Str("name") == "repartition" // its words give only the longest time
-	for i := h.Index(fault.Number) + 1; i < len(h.Events) && h.Events[i].At < due; i++ {
-		e := &h.Events[i]
-		if len(struck) == 0 && e.At == fault.At && e.Kind != kind.Fault {
-			struck = h.struckBy(e)
-		}
-		isTheirLink := e.Kind == kind.Link && (len(struck) == 0 || slices.Contains(struck, e.Proc) || slices.Contains(struck, e.Str("to")))
-		hasCut = hasCut || isTheirLink && e.At == fault.At && e.Int("cut") == 1
-		isHealed := isTheirLink && hasCut && e.Int("cut") == 0 && !mayBeReplaced
-		isBack := (e.Kind == kind.Started || e.Kind == kind.Resumed) && slices.Contains(struck, e.Proc)
-		if e.At >= h.FaultsEnd && (isBack || isHealed) {
-			return fmt.Sprintf("; the end of all faults, at %v, cuts that short", h.FaultsEnd)
-		}
-	}
-	return ""
+	return fmt.Sprintf("; all faults end at %v", h.FaultsEnd)
 }
 
 // startsOtherwise returns words to append to a fault that ends a server, if the server does not start again when the fault says.
@@ -194,7 +177,7 @@ func (h *history) otherOperations() []string {
 	} else if invoked > listed && listed > 0 {
 		all = append(all, fmt.Sprintf("The clients go on after these operations, and begin %d in all.", invoked))
 	} else if invoked > listed {
-		all = append(all, fmt.Sprintf("The clients begin %s, as in a calm run.", sentences.Counted(invoked, "operation")))
+		all = append(all, fmt.Sprintf("The clients begin %s.", sentences.Counted(invoked, "operation")))
 	}
 	if final != sim.Never && h.ListedOperations {
 		all = append(all, fmt.Sprintf("The operations with which each client ends every run, from %v on.", final))
@@ -244,7 +227,7 @@ func (h *history) sentences(of []record.Event, noun string) (all []string) {
 	for i, name := range names {
 		names[i] = fmt.Sprintf("%s (%d)", name, count[name])
 	}
-	return []string{sentences.Counted(len(of), noun) + " that can have influenced the violation: " + sentences.List(names) + "."}
+	return []string{sentences.Counted(len(of), noun) + ": " + sentences.List(names) + "."}
 }
 
 // capital begins a sentence with a capital letter, unless its first word names a process.

@@ -3,7 +3,6 @@ package explain
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
@@ -128,12 +127,6 @@ func (e *Explanation) writeOdd(p *page) {
 	rows := e.rows
 	others := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return o.has(&r.Event) || r.operation && r.Contradicted })
 	own := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return !o.has(&r.Event) })
-	torn := slices.DeleteFunc(slices.Clone(others), func(r row) bool { return !r.torn })
-	others = slices.DeleteFunc(others, func(r row) bool { return r.torn })
-	if len(torn) > 0 {
-		p.head("Earlier damage that may still be in a file")
-		p.events(nil, torn, true)
-	}
 	who := sentences.List(o.servers)
 	if len(o.servers) > 2 {
 		who = "the servers"
@@ -143,9 +136,6 @@ func (e *Explanation) writeOdd(p *page) {
 		head += ", at " + seconds(o.since)
 	}
 	p.head(head)
-	if len(e.Names) > 0 {
-		p.paragraph("  ", "This follows these words of the violation through the logs and files of all servers: "+strings.Join(e.Names, ", ")+".")
-	}
 	p.events(rows, own, true)
 	if len(others) > 0 {
 		p.head("What else came before it")

@@ -77,7 +77,7 @@ func TestRealServersShowTheCause(t *testing.T) {
 	text := written(t, explanationOf(t, lostWrite().judged([2]uint64{1, 2}, [2]uint64{2, 4})), TextOptions{})
 	inOrder(t, text, "What the failure needs", "2. At 0.014000 c1 begins c1#2 at west: set k0 4711; the response at 0.016000 is ok.", "3. At 0.417000 west loses power.",
 		"c2 begins c2#1 at west: set k0 4712; the response at 0.885000 is ok; 3 more like it follow", "What west did, logged and lost since c1#2 began, at 0.014000",
-		"west loses 6 bytes of /wal", "west > info: restored the store of west revision=1 0.", "HERE THE CONTRADICTION SHOWS: c2 has the answer")
+		"west loses 6 bytes of /wal", "west > info: restored the store of 776573742d6964 revision=1 0.", "HERE THE CONTRADICTION SHOWS: c2 has the answer")
 	if strings.Contains(text, "WRONG") || strings.Contains(text, "begins get") || strings.Count(text, "lost the connection") > maxOddLines/3 {
 		t.Error(text)
 	}
@@ -87,7 +87,7 @@ func TestRealServersShowTheCause(t *testing.T) {
 func TestInspectionNamesTheOddServer(t *testing.T) {
 	for odd, want := range [][]string{
 		{"What east and west did, logged and lost since the agreed position, at 0.500000", "HERE THE CONTRADICTION SHOWS", "The violation shows"},
-		{"What east did, logged and lost since the agreed position, at 0.500000", "THIS BREAKS THE RULE", "east broke the rule"},
+		{"What east did, logged and lost since the agreed position, at 0.500000", "THIS BREAKS THE RULE", "The violation shows on east"},
 	} {
 		p := lostWrite()
 		p.send("west", "east", "data", 0)

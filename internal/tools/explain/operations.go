@@ -76,30 +76,6 @@ func (h *history) operations() (all []Operation, why string) {
 	return all, why
 }
 
-// origins returns the first operation with each value in the words of a user's checker, unless the checker names it.
-func (h *history) origins(operations []Operation) (all []string) {
-	if h.finding.Rule != ownJudge {
-		return nil
-	}
-	shown := slices.Clone(h.named)
-	for _, word := range wordsOf(ownWords(&h.finding.Violation, operations)) {
-		if !h.words.isIdentifier(word) {
-			continue
-		}
-		at := slices.IndexFunc(h.before, func(e record.Event) bool { return mentions(e.Str("what"), word) || mentions(e.Str("answer"), word) })
-		if at < 0 || slices.Contains(shown, operationOf(&h.before[at])) {
-			continue
-		}
-		id := operationOf(&h.before[at])
-		shown = append(shown, id)
-		if o, ok := h.operation(id); ok {
-			what, _ := splitRequest(o.What)
-			all = append(all, fmt.Sprintf("%s: at %s, %s %s: %s", word, seconds(o.Began), o.Name, what, cmp.Or(plainJSON(o.Answer), "no response")))
-		}
-	}
-	return all
-}
-
 // cycle returns the proof of an anomaly of transactions, with a line for each dependency, or "".
 func (h *history) cycle() string {
 	var lines []string

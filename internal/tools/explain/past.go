@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
@@ -303,7 +304,8 @@ func (h *history) event(e *record.Event) Event {
 	if first := h.firstOfStep(e); first != nil && first.Kind == kind.Delivered && first.Proc == e.Proc {
 		one.From = first.Str("from")
 		one.fromServer = h.isServer(one.From)
-		if sent := h.Event(first.Cause); sent != nil && first.At-sent.At >= late {
+		isMessage := !sentences.IsPacket(first.Str("type")) // a program need not act on the packet that wakes it
+		if sent := h.Event(first.Cause); isMessage && sent != nil && first.At-sent.At >= late {
 			one.Sent = sent.At
 		}
 	}

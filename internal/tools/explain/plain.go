@@ -9,26 +9,20 @@ import (
 var (
 	// field matches a value behind the message of a log line, with its key.
 	field = regexp.MustCompile(` ([\w.-]+)=("(?:[^"\\]|\\.)*"|\S*)`)
-	// ownID matches a field in which a server names itself.
-	ownID = regexp.MustCompile(` (?:local|self)[\w.-]*(?i:id)="?(\w{8,})`)
 	// calledPlace matches the file and line of a goroutine's pause, and then its callers and the file that it uses.
 	calledPlace = regexp.MustCompile(`\S+ \((\S+:\d+)\)(?:, called by \S+ \(\S+:\d+\))+(?:, with the file [^\s,;]+)?`)
 	// quotedWord matches a string of JSON that needs no quotes.
 	quotedWord = regexp.MustCompile(`"([\w/.+*-]+)"`)
 )
 
-// plainLines returns events with shorter log lines. Servers have their names in place of their ids. A line loses the
-// fields that its server has in many statements of its first start, unless their values are numbers.
+// plainLines returns events with shorter log lines. A line loses the fields
+// that its server has in many statements of its first start, unless their values are numbers.
 func plainLines(events []Event, o *odd) []Event {
 	const manyStatements = 4
-	var names []string
 	statements := make(map[[2]string][]string) // by server and field
 	for _, e := range events {
 		if !e.Log || !e.server || e.At >= o.serves {
 			continue
-		}
-		if id := ownID.FindStringSubmatch(e.Text); id != nil && !slices.Contains(names, id[1]) {
-			names = append(names, id[1], e.Procs[0])
 		}
 		for _, f := range field.FindAllStringSubmatch(e.Text, -1) {
 			if key := [2]string{e.Procs[0], f[0]}; strings.HasPrefix(f[2], `"`) && !slices.Contains(statements[key], e.same) {
@@ -36,15 +30,14 @@ func plainLines(events []Event, o *odd) []Event {
 			}
 		}
 	}
-	named := strings.NewReplacer(names...)
 	for i := range events {
 		if e := &events[i]; e.Log && e.server {
-			e.Text = named.Replace(field.ReplaceAllStringFunc(e.Text, func(f string) string {
+			e.Text = field.ReplaceAllStringFunc(e.Text, func(f string) string {
 				if len(statements[[2]string{e.Procs[0], f}]) >= manyStatements {
 					return ""
 				}
 				return f
-			}))
+			})
 		} else if e.operation {
 			e.Text = plainJSON(e.Text)
 		}

@@ -198,8 +198,8 @@ func TestAnySystem(t *testing.T) {
 			"30 attempts of c1 at west, the last at 0.431000: busy since 29 ms", "west > lost the lock", "got heartbeat 299 (200 lines like it)",
 		}, []string{"much later"}},
 		"two leaders": {twoLeaders(), []string{
-			"east > won with 1 vote", "west starts again", "west > recovered without a vote", "Compare that with 0.401000: east is crowned.", "when it handled a message from east",
-		}, []string{"a data", "term 5"}},
+			"east > won with 1 vote", "west starts again", "west > recovered without a vote", "Compare that with 0.401000: east is crowned.",
+		}, []string{"a data", "term 5", "when it handled"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			e := explanationOf(t, c.record)
@@ -405,7 +405,7 @@ func TestAViolationThatShowsInAnotherEvent(t *testing.T) {
 	r := p.broken(checker.ConfigurationSafety, "west")
 	r.Findings[0].Shows = shows
 	e := explanationOf(t, r)
-	if len(e.Events) != 2 || e.Events[0].Text != "appends two changes" || e.Events[1].Text != r.Findings[0].Detail || e.Broken[0] != "west broke the rule at 0.001000." {
+	if len(e.Events) != 2 || e.Events[0].Text != "appends two changes" || e.Events[1].Text != r.Findings[0].Detail || e.Broken[0] != "The violation shows on west at 0.001000." {
 		t.Errorf("the events are %+v, and it says %q", e.Events, e.Broken)
 	}
 }
@@ -419,15 +419,5 @@ func TestAServerThatRecoversIsNotDown(t *testing.T) {
 	}
 	if down := slices.Index(states, "down"); states[0] != "recovers" || down < 0 || states[down+1] != "recovers" {
 		t.Errorf("n1 has the states %q", states)
-	}
-}
-
-func TestOlderRecordsKeepTheirPlaces(t *testing.T) {
-	p := newPlay()
-	p.add("east", kind.Passes, "goroutine 1 locks", "line", "")
-	p.add("east", kind.Passes, "goroutine 2 sends", "line", "")
-	h := history{Record: &p.Record, before: p.Events}
-	if got := h.testNeeds(false)[0]; !strings.HasSuffix(got, "order: goroutine 1 locks; goroutine 2 sends.") {
-		t.Error(got)
 	}
 }

@@ -12,8 +12,9 @@ import (
 
 // reports has what the servers of one cluster have reported up to the violation.
 type reports struct {
-	events []Event // with the faults; the last one breaks the rule
-	logs   bool    // Explanation.Servers is a picture
+	events  []Event // with the faults; the last one breaks the rule
+	removal []Event // see history.removal
+	logs    bool    // Explanation.Servers is a picture
 }
 
 // addReports does nothing for another violation.
@@ -27,7 +28,7 @@ func (e *Explanation) addReports(h *history) {
 	breach := &h.Events[at]
 	until := *h // later reports of the same step may have other states
 	until.before = h.Events[:at]
-	e.reports = &reports{}
+	e.reports = &reports{removal: until.removal(breach.Int(kind.OfReport))}
 	e.Servers, e.reports.logs = until.statesOf(breach.Strs("servers"))
 	var before *record.Event
 	for i := range until.before {
@@ -52,7 +53,7 @@ func (e *Explanation) addReports(h *history) {
 		all := e.reports.events
 		earlier := max(len(all)-1-keyMilestones, 0)
 		e.Key = append(slices.DeleteFunc(slices.Clone(all[:earlier]), func(ev Event) bool { return !ev.Contradicted }), all[earlier:]...)
-		e.Broken[0] = breach.Proc + " broke the rule at " + seconds(breach.At) + "."
+		e.Broken[0] = "The violation shows on " + breach.Proc + " at " + seconds(breach.At) + "."
 	}
 }
 

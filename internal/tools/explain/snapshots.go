@@ -1,12 +1,10 @@
 package explain
 
-// A real server's state is the last snapshot that its process has loaded, and the entries after it. The writer of that snapshot
-// may have loaded one too. Events identify a snapshot only by its index, and several servers can write one with the same index.
+// This file names the last snapshot that the process of a real server has loaded.
 
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/run/kind"
@@ -14,40 +12,19 @@ import (
 	"raftsim/sim"
 )
 
-// maxLoads bounds the snapshots that are named for one server.
-const maxLoads = 3
-
-// snapshots returns sentences about the snapshots from which the servers of the violation have their state.
+// snapshots returns a sentence about the last snapshot of each server that shows the violation.
 func (h *history) snapshots(operations []Operation) (items []string) {
 	servers, at := h.showsState(operations)
 	last := h.newest(func(e *record.Event) bool { return e.At <= at })
-	if last == nil || len(servers) == 0 {
+	if last == nil {
 		return nil
 	}
-	var leader string // a server or a client can pass a request on, and the record does not show that
-	led := h.newest(func(e *record.Event) bool { return e.Kind == kind.Led && e.At <= at })
-	if led != nil && h.finding.Property == checker.Linearizability && led.Proc != servers[0] {
-		leader = led.Proc
-		servers = append(slices.Clone(servers), leader)
-	}
 	for _, server := range servers {
-		load := h.loadBefore(server, last.Number+1)
-		if load != nil && server == leader {
-			items = append(items, leader+" was the newest leader, so the response may have come from there.")
-		}
-		if load == nil && h.finding.Property == checker.Crash {
-			items = append(items, h.notRestored(server)...)
-		}
-		for depth := 0; load != nil && depth < maxLoads; depth++ {
+		if load := h.loadBefore(server, last.Number+1); load != nil {
 			h.snapshotSteps = append(h.snapshotSteps, load.Number)
-			origin, written := h.originOf(load)
-			text := loadWords(load) + origin
-			if depth > 0 {
-				text = "Before that, " + text
-			}
-			if items, load = append(items, text), nil; written != nil {
-				load = h.loadBefore(written.Proc, written.Number)
-			}
+			items = append(items, loadWords(load))
+		} else if h.finding.Property == checker.Crash {
+			items = append(items, h.notRestored(server)...)
 		}
 	}
 	return items
@@ -92,43 +69,7 @@ func (h *history) notRestored(server string) []string {
 		return nil
 	}
 	h.snapshotSteps = append(h.snapshotSteps, saved.Number)
-	return []string{fmt.Sprintf("%s It has reported no restore since its start at %s.", loadWords(saved), seconds(start.At))}
-}
-
-// originOf says where a loaded snapshot came from. written is nil unless the record shows its one writer.
-func (h *history) originOf(load *record.Event) (text string, written *record.Event) {
-	const unknown = " The record does not show which server wrote it."
-	index := load.Int("index")
-	last := func(server string, before *record.Event, steps ...kind.SnapshotStep) *record.Event {
-		return h.lastOf(server, before.Number, func(e *record.Event) bool { return isStep(e, steps...) && e.Int("index") == index })
-	}
-	for e := load; e != nil && index > 0; {
-		if !isStep(e, kind.SnapshotSends) {
-			h.snapshotSteps = append(h.snapshotSteps, e.Number)
-		}
-		switch kind.SnapshotStep(e.Kind) {
-		case kind.SnapshotTaken:
-			text += fmt.Sprintf(" %s wrote it at %s.", e.Proc, seconds(e.At))
-			if begun := last(e.Proc, e, kind.SnapshotBegins); begun != nil { // it has the state of that moment
-				e = begun
-			}
-			return text, e
-		case kind.SnapshotBegins:
-			return text + fmt.Sprintf(" %s began to write it at %s, and had not reported the end.", e.Proc, seconds(e.At)), e
-		case kind.SnapshotRestored, kind.SnapshotSends:
-			e = last(e.Proc, e, kind.SnapshotBegins, kind.SnapshotTaken, kind.SnapshotArrives, kind.SnapshotInstalled)
-		default:
-			senders := slices.DeleteFunc(h.servers(), func(s string) bool { return s == e.Proc || last(s, e, kind.SnapshotSends) == nil })
-			if len(senders) == 0 {
-				return text + unknown, nil
-			}
-			if text += fmt.Sprintf(" %s got it from %s.", e.Proc, strings.Join(senders, " or ")); len(senders) > 1 {
-				return text, nil
-			}
-			e = last(senders[0], e, kind.SnapshotSends)
-		}
-	}
-	return text + unknown, nil
+	return []string{fmt.Sprintf("%s It has not reported the end of a restore since its start at %s.", loadWords(saved), seconds(start.At))}
 }
 
 // lastOf returns the newest event of a server before a number that fits, or nil. It does not look past a wiped disk.

@@ -43,23 +43,12 @@ func wantSnapshots(t *testing.T, e *Explanation, want string) {
 }
 
 func TestSnapshotBehindAWrongResponse(t *testing.T) {
-	const (
-		sent     = "east taken 7, east sends 7, west installed 7"
-		restored = "west restored the snapshot of index 7. "
-		fromEast = "west got it from east. east wrote it."
-		unknown  = "The record does not show which server wrote it."
-	)
 	for _, c := range [][2]string{
-		{"east restored 7", ""},
-		{"east taken 7, east restored 7, east " + kind.Led, "east was the newest leader, so the response may have come from there. " +
-			"east restored the snapshot of index 7. east wrote it."},
-		{sent + ", west started", ""},
-		{"west taken 7, east taken 7, west started, west restored 7", restored + "west wrote it."},
-		{sent + ", west started, west restored 7", restored + fromEast},
-		{"west taken 7, west disk-wiped, west restored 7", restored + unknown},
-		{"west taken 0, west restored 0", "west restored a snapshot. " + unknown},
-		{"east taken 3, east restored 3, " + sent, "west installed the snapshot of index 7. " + fromEast +
-			" Before that, east restored the snapshot of index 3. east wrote it."},
+		{"east taken 7, east restored 7, east " + kind.Led, ""},
+		{"west installed 7, west started", ""},
+		{"west taken 7, west started, west restored 7", "west restored the snapshot of index 7."},
+		{"west taken 0, west restored 0", "west restored a snapshot."},
+		{"west restored 3, east sends 7, west installed 7", "west installed the snapshot of index 7."},
 	} {
 		p := withSnapshots(c[0])
 		p.operation(2, 1, "west", "read", "")
@@ -72,8 +61,8 @@ func TestSnapshotBehindAWrongResponse(t *testing.T) {
 func TestSnapshotBehindACrash(t *testing.T) {
 	for _, c := range [][2]string{
 		{"west taken 7", ""},
-		{"west taken 7, west started", "west wrote the snapshot of index 7. It has reported no restore since its start."},
-		{"east taken 7, east sends 7, west arrives 7", "west began to install the snapshot of index 7. west got it from east. east wrote it."},
+		{"west taken 7, west started", "west wrote the snapshot of index 7. It has not reported the end of a restore since its start."},
+		{"east taken 7, east sends 7, west arrives 7", "west began to install the snapshot of index 7."},
 	} {
 		wantSnapshots(t, explanationOf(t, withSnapshots(c[0]).broken(checker.Crash, "west")), c[1])
 	}
@@ -86,5 +75,5 @@ func TestSnapshotBehindADifferingReplica(t *testing.T) {
 	p.add("east", string(kind.SnapshotInstalled), "too late", "index", 9)
 	differed := p.add("east", kind.Differed, "differs", "seen", seen, "others", []string{"west"}, "odd", 1)
 	e := explanationOf(t, p.broken(checker.StateMachineSafety, "east", differed))
-	wantSnapshots(t, e, "east restored the snapshot of index 7. east wrote it.")
+	wantSnapshots(t, e, "east restored the snapshot of index 7.")
 }

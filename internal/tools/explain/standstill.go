@@ -12,15 +12,15 @@ import (
 	"raftsim/sim"
 )
 
-// waits says which process waits for which one when the violation shows. Servers come first: many clients would hide them.
+// waits returns the open operations and connections of each process when the violation shows. Servers come first: many clients would hide them.
 func (h *history) waits() []string {
 	var servers, others []string
 	for i := range h.Events {
 		e := &h.Events[i]
-		if e.Kind != kind.Waits || e.At != h.shows.At || e.Int("mark") < 0 {
+		if e.Kind != kind.Waits || e.At != h.shows.At || e.Int("mark") < 0 || e.Text == "" {
 			continue
 		}
-		text := e.Proc + " " + sim.Printable(cmp.Or(e.Text, "waits for "+cmp.Or(e.Str("for"), "something unknown")))
+		text := e.Proc + " " + sim.Printable(e.Text)
 		list := &others
 		if h.isServer(e.Proc) {
 			list = &servers
@@ -155,8 +155,7 @@ func (h *history) statesOf(servers []string) (lines []string, drawn bool) {
 	return lines, last > 0
 }
 
-// cutsOf returns words to append to the state of a real server that does not hear some others. A leader among those
-// may not know of its successor.
+// cutsOf returns words to append to the state of a real server that does not hear some others.
 func (h *history) cutsOf(state *record.Event) string {
 	var others []string
 	var since sim.Time
@@ -169,15 +168,7 @@ func (h *history) cutsOf(state *record.Event) string {
 	if len(others) == 0 || h.System != realServers {
 		return ""
 	}
-	text := fmt.Sprintf(", cut off from %s since %s", sentences.List(others), seconds(since))
-	role := h.newest(func(e *record.Event) bool {
-		return e.Proc == state.Proc && slices.Contains([]string{kind.Led, kind.SteppedDown, kind.Ended}, e.Kind)
-	})
-	led := h.newest(func(e *record.Event) bool { return e.Kind == kind.Led && e.At <= since })
-	if role != nil && role == led && state.Str("role") != "leader" {
-		text += "; it led then, and may still act as leader"
-	}
-	return text
+	return fmt.Sprintf(", cut off from %s since %s", sentences.List(others), seconds(since))
 }
 
 // drawLog returns the row of a server: "n1   t2   leads  1 1 2|2".

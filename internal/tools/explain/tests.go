@@ -30,7 +30,7 @@ func (h *history) testNeeds(whole bool) (all []string) {
 	}
 	switch {
 	case len(delays) == 0:
-		return []string{"No delay. The test fails always, or with the random numbers and the order of goroutines of this seed. A goroutine also loses its turn after a millisecond of work." + h.testOrder(whole)}
+		return []string{"No delay." + h.testOrder(whole)}
 	case len(delays) > maxNeeds:
 		text := fmt.Sprintf("%s of goroutines, of at most %s", sentences.Counted(len(delays)-yields, "delay"), sentences.Roughly(longest))
 		if yields > 0 {
@@ -39,7 +39,7 @@ func (h *history) testNeeds(whole bool) (all []string) {
 		return []string{text + "." + h.testOrder(whole)}
 	}
 	for _, e := range delays {
-		all = append(all, fmt.Sprintf("At %s %s. %s", seconds(e.At), sim.Printable(e.Text), h.overtaking(e.Str("line"), whole)))
+		all = append(all, strings.TrimSpace(fmt.Sprintf("At %s %s. %s", seconds(e.At), sim.Printable(e.Text), h.overtaking(e.Str("line"), whole))))
 	}
 	if order := h.testOrder(whole); order != "" {
 		all = append(all, "The order of goroutines of this seed."+order)
@@ -75,7 +75,7 @@ func (h *history) testOrder(whole bool) string {
 		list = "whole"
 	}
 	if order == nil || len(order.Strs(list)) == 0 {
-		return h.firstPassages()
+		return ""
 	}
 	text := " These are the last conflicting operations, and the last two before the failure, in their order:"
 	for _, passage := range order.Strs(list) {
@@ -86,22 +86,6 @@ func (h *history) testOrder(whole bool) string {
 		text += "\nOnly then, " + sim.Printable(late) + "."
 	}
 	return text
-}
-
-// firstPassages is testOrder for older records, which have only the first passage of each place.
-func (h *history) firstPassages() string {
-	const most = 10
-	var texts []string
-	for _, e := range h.before {
-		if e.Kind == kind.Passes && e.Str("line") == "" {
-			texts = append(texts, sim.Printable(e.Text))
-		}
-	}
-	if len(texts) < 2 {
-		return ""
-	}
-	return " These are the last places that the run reaches for the first time, in their order: " +
-		strings.Join(texts[max(0, len(texts)-most):], "; ") + "."
 }
 
 // overtaking says which operations during the delay of a line conflict with the next ones of its goroutine, and names the sleeps
@@ -131,9 +115,9 @@ func (h *history) overtaking(line string, whole bool) string {
 	others = slices.DeleteFunc(others, func(e record.Event) bool { return e.Int("reads") == 1 })
 	if len(others) > 0 {
 		near := passages(others, func(e *record.Event) bool { return e.Int("near") == 1 })
-		texts = append(texts, "Nothing meanwhile conflicts with its next operations. The other goroutines come this far: "+cmp.Or(near, passages(others, func(*record.Event) bool { return true })))
+		texts = append(texts, "Meanwhile: "+cmp.Or(near, passages(others, func(*record.Event) bool { return true })))
 	}
-	return cmp.Or(strings.Join(texts, " "), "No other goroutine changes a lock, a channel or an atomic variable meanwhile.")
+	return strings.Join(texts, " ")
 }
 
 // conflictsOf has a text for each of the first few places of a delayed goroutine at which others have overtaken it.

@@ -133,6 +133,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		p.head("The record is not whole")
 		p.paragraph("  ", e.LeftOut)
 	}
+	e.writeExcerpts(p)
 	if e.reports != nil {
 		e.writeReports(p)
 		return
@@ -142,23 +143,22 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		e.writeFollowed(p)
 		return
 	}
-	if e.real {
-		e.writeNeeds(p)
-	}
-	e.writeOperations(p)
-	p.list("The first operations with the values that it names", e.origins)
-	p.list("The snapshots behind the state, which need not be the cause", e.Snapshots)
-	e.writeVotes(p)
-	e.Rare.write(p)
 	standstill, logs := e.Violation.Property == checker.Liveness || len(e.goroutines) > 0, e.real || hasLogs(e.Events)
 	if !standstill {
 		p.list("The stack", e.Stack)
 	}
+	if e.real {
+		e.writeNeeds(p)
+	}
+	e.writeOperations(p)
+	p.list("The last snapshot of the server", e.Snapshots)
+	e.writeVotes(p)
+	e.Rare.write(p)
 	if isBrief {
 		e.writeOdd(p)
 	}
 	e.writeElections(p)
-	p.list("Who waits for whom", e.Waits)
+	p.list("What each process was doing", e.Waits)
 	if !isBrief || standstill || e.Violation.MissingSync.Identity == "" {
 		e.writeServers(p)
 	}
@@ -168,9 +168,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		p.block(func(w io.Writer) { lastLines(w, e.LastLines, o.All) })
 	}
 	e.writeGoroutines(p)
-	if e.Violation.Rule == ownJudge {
-		p.list("What was lost later, before the checker ran", e.Losses)
-	} else if !isBrief {
+	if !isBrief {
 		p.list("What its files lost", e.Losses)
 	}
 	if !e.real {
@@ -245,7 +243,7 @@ func (e *Explanation) writeNeeds(p *page) {
 		head = "What the failure may need"
 	}
 	if !e.Shrunk || p.CutShort {
-		title, advice := "This case is not shrunk", "It has steps that may not matter: most of what follows has probably nothing to do with the violation. Look for a smaller case first"
+		title, advice := "This case is not shrunk", "It has steps that may not matter. Look for a smaller case first"
 		if p.CutShort {
 			title, advice = "This case is not fully shrunk", "The search for a smaller case was cut short, so the failure may not need all that follows. Finish the search first"
 		}

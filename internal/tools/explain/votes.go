@@ -69,7 +69,7 @@ func (h *history) votesOfCore(at int) (text string) {
 }
 
 // votesOfServer names the votes that a Raft library has reported, or else the last log lines about votes.
-func (h *history) votesOfServer(at int) (text string) {
+func (h *history) votesOfServer(at int) string {
 	won := &h.before[at]
 	var counted, logged []string
 	for _, e := range h.before[:at] {
@@ -86,23 +86,11 @@ func (h *history) votesOfServer(at int) (text string) {
 	if counted != nil {
 		return " Its Raft library had counted:" + strings.Join(counted, "")
 	}
-	text = h.lastPacket(won)
 	if logged == nil {
-		return text + " raftsim does not see which votes it counted, and it has logged none since it last started."
+		return " raftsim does not see which votes it counted."
 	}
 	logged = logged[max(0, len(logged)-2*h.Servers):]
-	return text + " Its last " + sentences.Counted(len(logged), "log line") + " about votes:" + strings.Join(logged, "")
-}
-
-// lastPacket returns a sentence about the data of another server that has arrived just before an event, or "".
-func (h *history) lastPacket(before *record.Event) string {
-	packet := h.lastOf(before.Proc, before.Number, func(e *record.Event) bool {
-		return e.Kind == kind.Delivered && h.isServer(e.Str("from")) && (e.Str("type") == "data" || e.Str("type") == "datagram")
-	})
-	if packet == nil || before.At-packet.At > maxJoinDistance || h.Event(packet.Cause) == nil {
-		return ""
-	}
-	return fmt.Sprintf(" At %s it had got a packet that %s had sent at %s.", seconds(packet.At), packet.Str("from"), seconds(h.Event(packet.Cause).At))
+	return " Its last " + sentences.Counted(len(logged), "log line") + " about votes:" + strings.Join(logged, "")
 }
 
 func (e *Explanation) writeVotes(p *page) {

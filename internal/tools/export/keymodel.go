@@ -184,7 +184,7 @@ func (a *access) words(key string, hasResponse bool) string {
 // shown returns the values of a content. Of a long list, it has about so many bytes at the end.
 func shown(c checker.Content, most int) string {
 	if c.Text == "" {
-		return "nil"
+		return "nothing"
 	}
 	tail := c.Text[max(0, len(c.Text)-most):]
 	if at := strings.Index(tail, ` "`); at >= 0 && len(tail) < len(c.Text) {

@@ -118,7 +118,7 @@ func TestPorcupineKnowsEachBuiltInModel(t *testing.T) {
 		`read(k) → "c" "b"`:          {on("append", "a"), on("write", "deleted"), on("append", "b"), on("append", "c"), on("read", []any{"b", "c"}), on("read", []any{"c", "b"})},
 		`read(k) → "b"`:              {on("add", "b"), unknown(on("add", "a")), on("read", []any{"a", "b"}), on("read", []any{"b"})},
 		`acquire(k) → ok`:            {on("acquire", nil), refused(other(on("acquire", nil))), on("release", nil), other(on("acquire", nil)), on("acquire", nil)},
-		`read(k) → nil`:              append(unseen, on("write", "a"), refused(on("cas", []any{"a", "b"})), on("read", nil)),
+		`read(k) → nothing`:          append(unseen, on("write", "a"), refused(on("cas", []any{"a", "b"})), on("read", nil)),
 	} {
 		want = fmt.Sprintf("c1#%d %s", len(all), want)
 		if got, _ := stuckAt(t, inSequence(all...), nil); got != want {

@@ -296,7 +296,7 @@ func TestDataSegmentsKeepTheirNamesAfterALoss(t *testing.T) {
 func TestConnectionsSayWhyTheyHang(t *testing.T) {
 	for want, hang := range map[string]func(w *world, client *Socket){
 		"":                              func(*world, *Socket) {},
-		"does not read":                 func(w *world, client *Socket) { w.write(client, "x", 0) },
+		"has not read":                  func(w *world, client *Socket) { w.write(client, "x", 0) },
 		"is half open":                  func(w *world, _ *Socket) { w.n2.PowerLost() },
 		"has sent data again":           func(w *world, client *Socket) { w.run.Network.Block(1, 2); w.write(client, "x", 0) },
 		"dial to port 81 has no answer": func(w *world, _ *Socket) { w.run.Network.Block(1, 2); w.dial(w.n1, "10.0.0.2:81") },

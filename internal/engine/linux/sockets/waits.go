@@ -26,7 +26,7 @@ func (s *Stack) NoteWaits(stackOf func(sim.ProcID) *Stack) {
 		return
 	}
 	for _, w := range s.waits(stackOf) {
-		text := fmt.Sprintf("waits for %s: %s (%s)", stage.NameOf(w.peer), w.text, sentences.Counted(w.connections, "connection"))
+		text := fmt.Sprintf("has %s with %s: %s", sentences.Counted(w.connections, "connection"), stage.NameOf(w.peer), w.text)
 		events.Add(s.config.Proc, kind.Waits, text, "for", w.peer)
 	}
 }
@@ -63,7 +63,7 @@ func (t *tcp) hangs(peer *Stack) string {
 	case other.unaccepted():
 		return fmt.Sprintf("the program there does not accept at port %d", port)
 	case other.received.size() > 0:
-		return fmt.Sprintf("the program there does not read what has arrived on a connection with port %d", port)
+		return fmt.Sprintf("the program there has not read what has arrived on a connection with port %d", port)
 	}
 	return ""
 }
