@@ -27,6 +27,7 @@ type clockOrder struct {
 	Test, Scenario string
 	Version        int // of application.Subject.Machines
 	Seed           uint64
+	Ticks          int           // in the longest pause; 0 for clockTicks
 	Budget         time.Duration // real time for the pauses
 	Deadline       time.Time     // zero for none
 }
@@ -34,20 +35,7 @@ type clockOrder struct {
 type clockReport struct {
 	IsPausing bool // there is no result yet
 	Breach    string
-	Reached   time.Duration // the longest pause that the state machine's timers have passed through
-	HasJumped bool          // its commands have seen the longer ones
-}
-
-// unchecked names the part of the check that a pass lacks, or returns "".
-func (r clockReport) unchecked() string {
-	if r.Reached == longestPause {
-		return ""
-	}
-	subject := "the state machine depends"
-	if r.HasJumped {
-		subject = "the state machine's goroutines depend"
-	}
-	return fmt.Sprintf("not checked whether %s on pauses of more than %v: its timers take long to pass through them (-sim.clock)", subject, r.Reached.Round(time.Second))
+	IsSlow    bool // the budget has ended before the pauses
 }
 
 // checkClock runs the current test again in another process, where serveClock answers. An error says why the
@@ -57,7 +45,7 @@ func checkClock(t testing.TB, o clockOrder, l limit) (clockReport, error) {
 	defer cancel()
 	o.Test, o.Budget = t.Name(), l.search(o.Budget)
 	if l.hang > 0 {
-		l.hang += 2 * o.Budget // for two instances
+		l.hang += o.Budget
 	}
 	if longest := l.next(); longest > 0 {
 		o.Deadline = time.Now().Add(longest - longest/10) // the rest is for the teardown of TestMain
@@ -75,6 +63,8 @@ func checkClock(t testing.TB, o clockOrder, l limit) (clockReport, error) {
 
 	isLate := !o.Deadline.IsZero() && time.Now().After(o.Deadline)
 	switch r := out.report; {
+	case r != nil && r.IsSlow:
+		return clockReport{}, fmt.Errorf("its timers did not pass through a year within %v; make their work cheaper in this test, or raise -sim.clock", o.Budget)
 	case r != nil && !r.IsPausing:
 		return *r, nil
 	case out.hasLeftBubble, r == nil && bytes.Contains(out.text, []byte("panic: deadlock")):
@@ -155,7 +145,7 @@ func serveClock(tb testing.TB, app *application.Subject, scenario string) bool {
 	return true
 }
 
-// letTimePass leaves its bubbles behind, until the process ends.
+// letTimePass leaves its bubble behind, until the process ends.
 func letTimePass(t *testing.T, app *application.Subject, order clockOrder) {
 	tell := func(report clockReport) {
 		line, _ := json.Marshal(report) // each field has an encoding
@@ -167,10 +157,10 @@ func letTimePass(t *testing.T, app *application.Subject, order clockOrder) {
 		tell(clockReport{Breach: err.Error()})
 		return
 	}
-	trial := &clockTrial{t: t, machine: machine, trace: trace, budget: order.Budget}
+	trial := &clockTrial{t: t, machine: machine, trace: trace, ticks: cmp.Or(order.Ticks, clockTicks), budget: order.Budget}
 	done := make(chan struct{})
 	go func() {
-		trial.run(tell)
+		tell(trial.run(func() { tell(clockReport{IsPausing: true}) }))
 		close(done)
 	}()
 	var timeout <-chan time.Time

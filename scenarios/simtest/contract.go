@@ -47,7 +47,7 @@ func checkContract(t testing.TB, app *application.Subject, scenario string, s se
 		return ""
 	}
 	for version := range app.Machines() {
-		clock, err := checkClock(t, clockOrder{Scenario: scenario, Version: version, Seed: s.seed, Budget: s.clock}, l)
+		clock, err := checkClock(t, clockOrder{Scenario: scenario, Version: version, Seed: s.seed, Ticks: s.ticks, Budget: s.clock}, l)
 		switch {
 		case err != nil:
 			return fmt.Sprintf("%s: inconclusive: cannot tell whether the state machine depends on the clock: %s%s, or do without this check: -sim.clock=0",
@@ -56,8 +56,6 @@ func checkContract(t testing.TB, app *application.Subject, scenario string, s se
 			if breach := errors.New(app.Version(version) + clock.Breach); counts(breach) {
 				return report(s.seed, breach)
 			}
-		case clock.unchecked() != "":
-			t.Logf("%s: %s%s", scenario, app.Version(version), clock.unchecked())
 		}
 	}
 	return ""

@@ -57,7 +57,6 @@ func (c *tally) every(t *testing.T, period time.Duration, f func()) {
 
 func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 	const clock = "breaks its contract: it depends on the real clock"
-	const short = 500 * time.Millisecond // no ticker passes through a year in that time
 	worker := make(chan chan bool)
 	go func() {
 		for reply := range worker {
@@ -71,6 +70,7 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 		prepare    func(*tally)
 		acceptsAll bool
 		clock      time.Duration
+		ticks      int
 		want       string
 	}{
 		{name: "expires after a month", want: clock, prepare: func(c *tally) {
@@ -82,7 +82,7 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 				last = time.Now()
 			}
 		}},
-		{name: "expires after a year, with a fast ticker", clock: short, want: clock, prepare: func(c *tally) {
+		{name: "expires after a year, with a fast ticker", want: clock, prepare: func(c *tally) {
 			began := time.Now()
 			c.every(t, time.Millisecond, func() {})
 			c.before = func([]byte) {
@@ -91,7 +91,7 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 				}
 			}
 		}},
-		{name: "a ticker ends it after 300 days", clock: short, want: clock, prepare: func(c *tally) {
+		{name: "a ticker ends it after 300 days", want: clock, prepare: func(c *tally) {
 			var last time.Time
 			c.before = func([]byte) { last = time.Now() }
 			c.every(t, time.Second, func() {
@@ -100,7 +100,55 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 				}
 			})
 		}},
-		{name: "its worker has a ticker", clock: short, prepare: func(c *tally) {
+		{name: "expires after 300 days of a clock that a ticker keeps", want: clock, prepare: func(c *tally) {
+			began, now := time.Now(), time.Now()
+			c.every(t, time.Millisecond, func() { now = time.Now() })
+			c.before = func([]byte) {
+				if now.Sub(began) > 300*day {
+					c.value = 0
+				}
+			}
+		}},
+		{name: "its busy worker ends it after 300 days", want: clock, prepare: func(c *tally) {
+			work := make(chan bool)
+			c.before = func([]byte) { work <- true }
+			go func() {
+				idle := time.AfterFunc(300*day, func() { c.Lock(); c.value = 0; c.Unlock() })
+				for t.Context().Err() == nil {
+					select {
+					case <-work:
+						idle.Reset(300 * day)
+					case <-time.After(time.Millisecond):
+					case <-time.After(month):
+					}
+				}
+			}()
+		}},
+		{name: "counts a month of ticks", ticks: clockTicks, want: clock, prepare: func(c *tally) {
+			var idle time.Duration
+			c.before = func([]byte) { idle = 0 }
+			c.every(t, time.Second, func() {
+				idle += time.Second
+				if idle > month {
+					c.value = 0
+				}
+			})
+		}},
+		{name: "lacks the time", clock: time.Nanosecond, ticks: clockTicks, want: "inconclusive: cannot tell whether the state machine depends on the clock: its timers",
+			prepare: func(c *tally) { c.every(t, time.Millisecond, func() {}) }},
+		{name: "resets its timers", prepare: func(c *tally) {
+			var timers [20]*time.Timer
+			for i := range timers {
+				timers[i] = time.AfterFunc(day, func() {})
+			}
+			n := 0
+			c.every(t, time.Millisecond, func() {
+				n++
+				timers[n%len(timers)].Reset(time.Duration(n%7) * time.Hour / time.Duration(n%5000+1))
+				timers[n*3%len(timers)].Stop()
+			})
+		}},
+		{name: "its worker has a ticker", prepare: func(c *tally) {
 			work := make(chan bool)
 			c.before = func([]byte) { work <- true }
 			go func() {
@@ -112,7 +160,7 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 				}
 			}()
 		}},
-		{name: "its metric refuses a negative time", clock: short, prepare: func(c *tally) {
+		{name: "its metric refuses a negative time", prepare: func(c *tally) {
 			began := time.Now()
 			c.every(t, time.Second, func() {})
 			c.before = func([]byte) {
@@ -142,7 +190,7 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 				}
 			}
 		}},
-		{name: "has metrics", clock: short, prepare: func(c *tally) {
+		{name: "has metrics", prepare: func(c *tally) {
 			var last time.Time
 			var idle time.Duration
 			c.before = func([]byte) { last = time.Now() }
@@ -159,7 +207,7 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			cat := tallyCatalogue(t, tc.prepare, tc.acceptsAll)
-			got := strings.Join(seeds(t, cat, "tally", settings{seed: 7, runs: 1, hang: time.Minute, clock: cmp.Or(tc.clock, time.Minute)}, nil), "\n")
+			got := strings.Join(seeds(t, cat, "tally", settings{seed: 7, runs: 1, hang: time.Minute, clock: cmp.Or(tc.clock, time.Minute), ticks: cmp.Or(tc.ticks, 10_000)}, nil), "\n")
 			if !strings.Contains(got, tc.want) || tc.want == "" && got != "" {
 				t.Errorf("got %q, want %q", got, tc.want)
 			}

@@ -1,9 +1,9 @@
 package simtest
 
 import (
-	"errors"
 	"fmt"
 	"runtime"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -12,15 +12,15 @@ import (
 	"raftsim/raft/statemachine"
 )
 
-// This file lets time pass between the commands of a state machine, in bubbles of package synctest.
-//
-// The clock of a bubble stops at each timer, so a ticker can need hours for a year. The pauses then end early, and another
-// instance gets the long ones: its ticker stays in one bubble, and its commands come from others, whose clocks are far behind or ahead.
+// This file lets time pass between the commands of a state machine, in a bubble of package synctest.
 
 const (
 	clockCommands = 256
 	firstPaused   = 64 // the commands before it show that the state machine works in a bubble
 	pauseEvery    = 4
+
+	clockTicks = 3_000_000 // how often a timer can fire in the longest pause: more than a month of seconds
+	shortShare = 1000      // each other pause has one of that many
 
 	day          = 24 * time.Hour
 	month        = 32 * day
@@ -28,7 +28,7 @@ const (
 	firstTime    = 50 * 365 * day // a bubble begins in 2000, before the times that the package took at its start
 )
 
-// pauses returns the time to pass before each command. Few pauses are long, because a ticker ticks through each of them.
+// pauses returns the time to pass before each command.
 func pauses() (before [clockCommands]time.Duration) {
 	var all []time.Duration
 	for pause := time.Second; pause < day; pause *= 2 {
@@ -40,83 +40,43 @@ func pauses() (before [clockCommands]time.Duration) {
 	return before
 }
 
-// clockTrial compares instances with one that got its commands at once.
+// clockTrial compares an instance with one that got its commands at once.
 type clockTrial struct {
 	t       *testing.T
 	machine machinecheck.New
 	trace   machinecheck.Trace
-	budget  time.Duration // real time for the pauses of one instance
+	ticks   int           // in the longest pause
+	budget  time.Duration // real time for the pauses
 }
 
-// run gives each result to tell. The last one counts, so each one says what holds if the process ends after it.
-func (c *clockTrial) run(tell func(clockReport)) {
+// run calls begin before the first pause. The machine's speed decides only whether there is a result, and never which.
+func (c *clockTrial) run(begin func()) clockReport {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a tick that wakes another thread takes far longer
-	reached, err := c.pause(func() { tell(clockReport{IsPausing: true}) })
-	if err != nil || reached == longestPause {
-		tell(reportOf(err))
-		return
-	}
-	tell(clockReport{Reached: reached})
-	hasJumped, err := c.jump(reached)
-	if _, hasPanicked := errors.AsType[*machinecheck.PanicError](err); hasPanicked {
-		return // a metric may refuse a clock that seems to go back
-	}
-	report := reportOf(err)
-	report.Reached, report.HasJumped = reached, hasJumped
-	tell(report)
-}
-
-func reportOf(err error) clockReport {
-	if err == nil {
-		return clockReport{Reached: longestPause}
-	}
-	return clockReport{Breach: "it depends on the real clock, so replicas that apply the log at other times differ (use statemachine.Timed); " + err.Error()}
-}
-
-// pause tries an instance whose commands and goroutines share one clock. It returns the longest pause.
-func (c *clockTrial) pause(begin func()) (reached time.Duration, err error) {
-	home := newBubble(c.t, firstTime)
-	m := c.newInstance(home)
-	var end time.Time
+	b := newBubble(c.t, firstTime)
+	m := c.newInstance(b)
+	var isOver atomic.Bool
+	var longest time.Duration
 	for step, pause := range pauses() {
 		if step == firstPaused {
 			begin()
-			end = time.Now().Add(c.budget)
+			defer time.AfterFunc(c.budget, func() { isOver.Store(true) }).Stop()
 		}
-		reached = max(reached, home.sleep(pause, end))
-		if err := c.apply(home, m, step); err != nil {
-			return reached, fmt.Errorf("in another year, and with pauses of up to %v between the commands: %w", reached, err)
+		ticks := c.ticks / shortShare
+		if pause == longestPause {
+			ticks = c.ticks
 		}
-	}
-	return reached, nil
-}
-
-// jump tries an instance whose goroutines keep a clock of their own, which need not pass through the pauses. They run once, when the
-// last commands seem a year old to them. If the commands share a channel with them, the runtime ends the process.
-func (c *clockTrial) jump(reached time.Duration) (isWhole bool, err error) {
-	const (
-		firstAway = firstPaused / 2 // an earlier command may start a ticker
-		share     = 8               // of the longest pause that the goroutines have passed through
-	)
-	home, away := newBubble(c.t, firstTime+longestPause), newBubble(c.t, firstTime)
-	m := c.newInstance(home)
-	var end time.Time
-	for step, pause := range pauses() {
-		if step == firstPaused {
-			home.sleep(reached/share, time.Now().Add(c.budget))
-			end = time.Now().Add(c.budget)
-			away.sleep(longestPause, end)
+		var hasPassed bool
+		b.do(func() { hasPassed = sleep(pause, ticks, &isOver) })
+		if !hasPassed {
+			return clockReport{IsSlow: true}
 		}
-		caller := away
-		if step < firstAway {
-			caller = home
-		}
-		caller.sleep(pause, end)
-		if err := c.apply(caller, m, step); err != nil {
-			return false, fmt.Errorf("with a clock that jumps by up to a year between the commands: %w", err)
+		longest = max(longest, pause)
+		if err := c.apply(b, m, step); err != nil {
+			return clockReport{Breach: "it depends on the real clock, so replicas that apply the log at other times differ (use statemachine.Timed); " +
+				fmt.Sprintf("in another year, and with pauses of up to %v between the commands: %v", longest, err)}
 		}
 	}
-	return time.Now().Before(end), nil
+	return clockReport{}
 }
 
 // newInstance makes an instance that is never collected, because its finalizer would run outside the bubble.
@@ -154,13 +114,23 @@ func (b bubble) do(f func()) {
 	<-b.done
 }
 
-// sleep lets a pause pass, or the part of it that fits before a real time. It returns that part.
-func (b bubble) sleep(pause time.Duration, end time.Time) (passed time.Duration) {
-	const growth = 8 // the last slice overruns the end by at most an eighth of the part
-	for passed < pause && time.Now().Before(end) {
-		slice := min(pause-passed, max(time.Millisecond, passed/growth))
-		b.do(func() { synctest.Sleep(slice) })
-		passed += slice
+// sleep lets a pause pass in the caller's bubble, unless the real time is over first. A timer fires at most ticks times, so a frequent one is late.
+func sleep(pause time.Duration, ticks int, isOver *atomic.Bool) (hasPassed bool) {
+	synctest.Wait()
+	timers, step := timersOfBubble(), pause/time.Duration(ticks)
+	for end := time.Now().Add(pause); time.Now().Before(end); {
+		if isOver.Load() {
+			return false
+		}
+		wait := step
+		if timers != nil {
+			wait = time.Until(end)
+			if next, isSet := timers.next(); isSet {
+				wait = min(wait, max(step, time.Until(next)))
+			}
+			timers.postpone(time.Now().Add(wait))
+		}
+		synctest.Sleep(wait)
 	}
-	return passed
+	return true
 }
