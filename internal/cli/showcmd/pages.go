@@ -55,13 +55,17 @@ func (p *Pager) PageOf(c *scenarios.Case, text []byte, name string) (html []byte
 	if err != nil {
 		return nil, "", err
 	}
+	saved := filepath.Base(name)
+	if filepath.Ext(name) != ".seed" {
+		saved = c.Scenario + "-seed-" + scenarios.FormatSeed(c.Seed) + ".seed"
+	}
 	if !guest.IsRecorded(rec, expect) && len(rec.Findings) > 0 && shrink.Reseeds(p.app.Catalogue(), c.Scenario) {
-		if err := p.countSimilar(c, rec); err != nil {
+		if err := p.countSimilar(c, rec, saved); err != nil {
 			return nil, "", err
 		}
 	}
 	page, program := view.Of(rec, p.missing), p.program
-	page.Difference = guest.Difference(rec, expect)
+	page.File, page.Difference = saved, guest.Difference(rec, expect)
 	p.app.noteDifference(name, page.Difference)
 	if err := p.app.Catalogue().CheckRepeats(c.Scenario, "the page"); err != nil {
 		page.Missing, program = err.Error(), nil
@@ -96,7 +100,7 @@ func (p *Pager) recordOf(c *scenarios.Case, text []byte, name string) (*record.R
 
 // countSimilar gives the record of a new failure the seed file that a campaign would write. With real servers and Go tests, only
 // its similar runs can confirm a fix.
-func (p *Pager) countSimilar(c *scenarios.Case, rec *record.Record) error {
+func (p *Pager) countSimilar(c *scenarios.Case, rec *record.Record, name string) error {
 	defer p.app.Busy(console.FirstSilence, "making similar runs")()
 	res, err := campaign.Record(p.app.Catalogue(), c, p.hang)
 	if err != nil || res.Digest != rec.Digest { // programs that do not repeat their runs keep the file of the record
@@ -105,7 +109,7 @@ func (p *Pager) countSimilar(c *scenarios.Case, rec *record.Record) error {
 	res.Accept(func(v checker.Violation) bool { return v.Identity() != rec.Findings[0].Identity() })
 	ctx := context.Background()
 	written := campaign.Written{Case: c, Result: res}.Lasting(ctx, p.app.Catalogue(), p.hang).Counted(ctx, p.app.Catalogue(), campaign.FewSimilar, p.hang)
-	text, err := written.Text(p.app.Catalogue(), campaign.Stem(c, res)+".seed", p.app.Hints(c.Scenario))
+	text, err := written.Text(p.app.Catalogue(), name, p.app.Hints(c.Scenario))
 	rec.Case = string(scenarios.LogNotesIn(rec.Case).Into(text))
 	return err
 }

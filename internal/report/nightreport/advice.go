@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"raftsim/internal/check/names"
+	"raftsim/internal/report/summary"
 )
 
 // UnfinishedAdvice takes the place of the known entry for a finding whose experiments are unfinished.
@@ -28,6 +29,14 @@ func (r *Report) replacingCause(e *Entry) string {
 		}
 	}
 	return ""
+}
+
+// afterKnown returns the hint for a finding that may follow from a known violation, if it needs one.
+func (f *Finding) afterKnown() []string {
+	if f.knownBefore == "" {
+		return nil
+	}
+	return []string{line("%s", summary.KnownBefore(f.knownBefore))}
 }
 
 // lacksCause reports whether the case of a finding has had only a part of its experiments.

@@ -147,6 +147,9 @@ func (f *Finding) card(open bool) Card {
 		for _, text := range names.EntryLines(f.Identity, f.Limits) {
 			c.KnownLines = append(c.KnownLines, sim.Printable(text))
 		}
+		for _, hint := range f.afterKnown() {
+			c.KnownLines = append(c.KnownLines, "# "+hint)
+		}
 	}
 	return c
 }
@@ -293,7 +296,7 @@ func (f *Finding) outcomes() (all []string) {
 		case r.Outcome == store.Reproduced || r.Outcome == store.Moved:
 			text = "a stored case still shows it"
 		case r.Outcome == store.Another:
-			text = "a stored case now shows " + r.Shows
+			text = "a stored case shows " + r.Shows + " instead"
 		case r.Search.IsPaused:
 			text = "a stored case passes, and its search has paused after " + count(r.Search.Runs, "run")
 		case r.Outcome == store.Passes:

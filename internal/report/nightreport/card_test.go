@@ -52,6 +52,18 @@ func TestACardNamesTheSeedOfItsCase(t *testing.T) {
 	f.says("for example seed 7\n", "case of: stock seed 16\n")
 }
 
+func TestThePageHasTheHintsOfTheText(t *testing.T) {
+	f := newFixture(t, t.TempDir())
+	night := f.night(1, nil, seen("DUR/b", 1, ""))
+	c := &store.Case{Identity: "DUR/b", Night: night.Plan.Night, Build: night.Plan.Build, Scenario: "stock", Seed: 7, KnownBefore: "ES/a"}
+	must(t, f.store.AddCase(c, []byte("seed"), nil))
+	var page strings.Builder
+	must(t, f.report(".").Outline().WriteHTML(&page))
+	if got := strings.Count(page.String(), "with = &#34;ES/a&#34;"); got != 2 {
+		t.Errorf("the hint stands %d times in the page, and not with both the cause and the entry", got)
+	}
+}
+
 func TestACardNamesFurtherCases(t *testing.T) {
 	f := newFixture(t, t.TempDir())
 	night := f.night(1, nil, seen("ES/a", 2, ""))

@@ -188,7 +188,7 @@ func (c cause) words() string {
 
 // parts names the other findings of a cause, and what its small cases need.
 func (c cause) parts() []string {
-	return slices.Concat(c.knownCauses(), c.also(), c.needs(), c.further())
+	return slices.Concat(c.knownCauses(), c.findings[0].afterKnown(), c.also(), c.needs(), c.further())
 }
 
 // knownCauses names the refusals of the simulator and the missing syncs.

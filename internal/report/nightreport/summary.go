@@ -100,10 +100,7 @@ func (c cause) brief() (items []string) {
 			items = append(items, line("%s", item))
 		}
 	}
-	if lead.knownBefore != "" {
-		items = append(items, line("%s", summary.KnownBefore(lead.knownBefore)))
-	}
-	items = append(items, c.also()...)
+	items = slices.Concat(items, lead.afterKnown(), c.also())
 	if needs := c.needs(); len(needs) > 1 {
 		items = append(items, needs...)
 	}

@@ -130,8 +130,17 @@ func (h *history) draw(w io.Writer, rec *record.Record, end uint64) error {
 	}
 	last := slices.MaxFunc(operations, func(a, b porcupine.Operation) int { return cmp.Compare(a.Return, b.Return) })
 	info.AddAnnotations(annotationsOf(rec, last.Return))
-	return porcupine.Visualize(model, info, w)
+	if err := porcupine.Visualize(model, info, w); err != nil {
+		return err
+	}
+	_, err := io.WriteString(w, toFirstError)
+	return err
 }
+
+// toFirstError opens Porcupine's page at its error. The page fades all that is not on the way there, which would include the faults.
+const toFirstError = `<style>g:has(> g > .client-annotation-rect) { opacity: 1 }</style>
+<script>document.querySelector("#jump-link").dispatchEvent(new Event("click"))</script>
+`
 
 // timed returns the operations that begin before a position, with virtual times, rows and words. One that has no response by
 // then lasts to the end. Events of the same time get later nanoseconds, so that they keep their order.

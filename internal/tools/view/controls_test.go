@@ -1,6 +1,7 @@
 package view_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -35,6 +36,46 @@ func TestChangesOfCalmCluster(t *testing.T) {
 	expect(`(({ content, now }) => content.querySelector(".apart").compareDocumentPosition(now) === Node.DOCUMENT_POSITION_FOLLOWING)(panes[1].diagram)`, "true")
 	c.Run("runChanges([])")
 
+	// Delete and "Take back" affect only their own row.
+	do := func(script, faults string) {
+		t.Helper()
+		c.Run(script)
+		complete(c)
+		expect(`shown().struck.map((s) => s.at / 1e9).filter(Number.isInteger).join() + (shown().messages.some((m) => m.fate === "fault") ? " lost" : "")`, faults)
+	}
+	cut := func(second int) string {
+		return fmt.Sprintf(`jump(%de9); pick({ server: "n1" }); [...document.querySelectorAll(".offer button")].find((b) => b.textContent === "Cut off").click()`, second)
+	}
+	remove := func(row int) string {
+		return fmt.Sprintf(`draw(); $("struck").querySelectorAll("button")[%d].click()`, row)
+	}
+	takeBack := func(row int) string {
+		return fmt.Sprintf(`draw(); $("changes").querySelectorAll("button")[%d].click()`, row)
+	}
+	c.Run(`$("whatif").open = true`)
+	do(cut(2), "2")
+	do(remove(0), "")
+	do(cut(3), "3")
+	do(cut(5), "3,5")
+	c.Shows("#changes s", "n1 is cut off at 2")
+	screenshot(t, c, "what-if")
+	expect(`draw(), [$("changes").querySelector("button"), $("struck").lastChild.lastChild].every((button) => {
+		const box = button.getBoundingClientRect();
+		return document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2) === button;
+	})`, "true")
+	do(remove(0), "5")
+	do(takeBack(0), "5")
+	do(takeBack(3), "3,5")
+	do("runChanges([])", "")
+	do(`pick({ message: original.messages.find((m) => m.type === "app" && m.sent > 2e9) }); $("picked").querySelector(".offer button").click()`, " lost")
+	do(remove(0), "")
+	do(takeBack(1), " lost")
+	c.Run(`runChanges([]); $("whatif").open = false`)
+	c.Press("Escape")
+	c.Run("jump(0)")
+	c.Press("E")
+	expect("time === original.elections[0].at", "true")
+
 	c.Run(`pick({ message: original.messages.find((m) => m.type === "reply" && m.sent > 2e9) })`)
 	c.Shows("#picked p", "has its response")
 	for _, delay := range []string{"", "-20", "0.2", "60001"} {
@@ -58,6 +99,8 @@ func TestChangesOfCalmCluster(t *testing.T) {
 	c.Run(`open({ servers: 5 }); const add = original.add; original.add = (part) => { add.call(original, part); if (!moved) jump(12345); }`)
 	complete(c)
 	expect("time", "12345")
+	c.Run("jump(2.1e9)")
+	screenshot(t, c, "five-servers")
 }
 
 func TestKeyboardInRecord(t *testing.T) {

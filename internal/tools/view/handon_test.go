@@ -60,7 +60,7 @@ func TestLaterViolationIsHandedOn(t *testing.T) {
 		}
 	}
 
-	c.Open(write(t, &view.Page{Request: guest.Request{File: string(text), Name: "later.seed", Fails: true}}), 1366, 768, false)
+	c.Open(write(t, &view.Page{File: "later.seed", Request: guest.Request{File: string(text), Name: "later.seed", Fails: true}}), 1366, 768, false)
 	complete(c)
 	showsWrongResponse(t, c)
 	verdict := c.Run("$('verdict').textContent")
@@ -68,7 +68,7 @@ func TestLaterViolationIsHandedOn(t *testing.T) {
 	complete(c)
 	c.Shows("#rule", rule)
 	c.Shows("#verdict", verdict[:strings.Index(verdict, ":")-len("\u00a0s")])
-	saved := c.Download("$('save').click()", "canary-seed-1.seed")
+	saved := c.Download("$('save').click()", "later.seed")
 	if saved != string(text) {
 		t.Errorf("the page saves another file than the campaign's own:\n%s", saved)
 	}
@@ -180,7 +180,7 @@ func TestDeleteAndTakeBack(t *testing.T) {
 	}
 
 	// A fault that the reader adds can move others. The page lists them.
-	c.Run(`runChanges([{ line: "pause n3 #? = at 1s for 3s", text: "n3 is paused" }])`)
+	c.Run(`runChanges([{ id: 0, line: "pause n3 #? = at 1s for 3s", text: "n3 is paused" }])`)
 	complete(c)
 	c.Shows("#changes summary", "Other faults that the changed run lacks")
 }

@@ -18,6 +18,7 @@ import (
 type Page struct {
 	Title   string        `json:"title"`
 	Request guest.Request `json:"request"`
+	File    string        `json:"file"` // the name under which the page saves the seed file of the run; "" for its title
 	// Digest of the run outside the page, to compare with; "" for none.
 	Digest string `json:"digest"`
 	// Difference says how that run differs from the one that its seed file records; "" if it does not.

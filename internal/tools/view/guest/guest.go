@@ -30,17 +30,15 @@ func New(cat *scenarios.Catalogue, send func(message string)) *Guest {
 // Request is what the page asks for. Menu asks for the scenarios. Otherwise a run is made: of a seed
 // file, of a calm cluster with so many servers, or of a scenario and a seed.
 type Request struct {
-	ID       int    `json:"id"`
-	Menu     bool   `json:"menu"`
-	File     string `json:"file"`
-	Name     string `json:"name"` // of the file
-	Servers  int    `json:"servers"`
-	Scenario string `json:"scenario"`
-	Seed     string `json:"seed"`
-	// Set changes options, as --set does. Changes are lines of a seed file that are added to the
-	// case. In them, "#?" is a number that is still free, and the value "calm" deletes a line.
-	Set     []string `json:"set"`
-	Changes []string `json:"changes"`
+	ID       int      `json:"id"`
+	Menu     bool     `json:"menu"`
+	File     string   `json:"file"`
+	Name     string   `json:"name"` // of the file
+	Servers  int      `json:"servers"`
+	Scenario string   `json:"scenario"`
+	Seed     string   `json:"seed"`
+	Set      []string `json:"set"` // changes options, as --set does
+	Changes  []Change `json:"changes"`
 	// First and Last are the IDs of the runs that the page shows: the one without changes, and the newest one. A run with
 	// changes is compared with both.
 	First int `json:"first"`
@@ -88,7 +86,7 @@ func (g *Guest) answer(q *Request) (err error) {
 		g.tell(q.ID, "menu", g.menu())
 		return nil
 	}
-	c, err := g.caseOf(q)
+	c, replaced, err := g.caseOf(q)
 	if err != nil {
 		return err
 	}
@@ -123,6 +121,7 @@ func (g *Guest) answer(q *Request) (err error) {
 	}
 	done := summary(rec)
 	done.addLines(c, v)
+	done.Replaced = replaced
 	if len(q.Changes) > 0 {
 		done.Differs, done.New = g.running.firstDifference(g.courses[q.First]), g.running.firstDifference(g.courses[q.Last])
 	}

@@ -111,9 +111,9 @@ func TestWhatIf(t *testing.T) {
 	if before.Error != "" {
 		t.Fatal(before.Error)
 	}
-	after := ask(guest.Request{ID: 1, Scenario: "case-1-commit", Seed: "1", Changes: []string{
+	after := ask(guest.Request{ID: 1, Scenario: "case-1-commit", Seed: "1", Changes: inOrder(
 		"lost n1>n2 vote t1 #0 = yes", "crash-at n1 #? = at 400ms for 1s",
-	}})
+	)})
 	if after.Error != "" {
 		t.Fatal(after.Error)
 	}
@@ -124,9 +124,9 @@ func TestWhatIf(t *testing.T) {
 	if again.Error != "" || again.Done.Digest != after.Done.Digest {
 		t.Fatalf("the digest is %s, but its file gives %q and %+v", after.Done.Digest, again.Error, again.Done)
 	}
-	undone := ask(guest.Request{File: after.Done.File, Name: "saved", Changes: []string{
-		"lost n1>n2 vote t1 #0 = calm", "crash-at n1 #0 = calm",
-	}})
+	undone := ask(guest.Request{File: after.Done.File, Name: "saved", Changes: inOrder(
+		"lost n1>n2 vote t1 #0 = calm", "crash-at n1 #1 = calm",
+	)})
 	if undone.Done == nil || undone.Done.Digest != before.Done.Digest {
 		t.Errorf("without the changes, the run is not the first one again: %+v", undone)
 	}
@@ -148,7 +148,7 @@ func TestFirstDifference(t *testing.T) {
 		{[]string{crash, "isolate n2 #? = at 4001ms for 1s both"}, 1, 1_195_000_000, 4_001_000_000},
 		{[]string{"lost n1>n2 vote t99 #0 = yes"}, 3, -1, 1_195_000_000},
 	} {
-		got := ask(guest.Request{ID: i + 1, Last: want.last, Servers: 3, Changes: want.changes})
+		got := ask(guest.Request{ID: i + 1, Last: want.last, Servers: 3, Changes: inOrder(want.changes...)})
 		if got.Error != "" {
 			t.Fatal(got.Error)
 		}
@@ -193,7 +193,7 @@ func TestDelete(t *testing.T) {
 		}
 	}
 	key, _, _ := strings.Cut(line, " = ")
-	after := ask(guest.Request{Scenario: "mixed", Seed: "1", Changes: []string{key + " = calm"}})
+	after := ask(guest.Request{Scenario: "mixed", Seed: "1", Changes: inOrder(key + " = calm")})
 	if after.Error != "" || after.Done.Differs < 0 {
 		t.Fatalf("without %q: %q, first difference at %d", line, after.Error, after.Done.Differs)
 	}
@@ -215,7 +215,7 @@ func TestDeleteOneOfASeries(t *testing.T) {
 		if before.Error != "" {
 			t.Fatal(before.Error)
 		}
-		q.Changes = []string{key + " = calm"}
+		q.Changes = inOrder(key + " = calm")
 		after, all := ask(q), before.values("fault", "line")
 		want := slices.DeleteFunc(slices.Clone(all), func(line string) bool { return strings.HasPrefix(line, key+" ") })
 		if got := after.values("fault", "line"); len(want) != len(all)-1 || len(want) < 3 || !slices.Equal(got, want) {
@@ -285,7 +285,7 @@ func TestMistakes(t *testing.T) {
 	ask := conversation(t)
 	for _, q := range []guest.Request{
 		{}, {File: "nothing"}, {Scenario: "mixd", Seed: "1"}, {Scenario: "mixed", Seed: "x"},
-		{Servers: 3, Changes: []string{"pause n9 #? = at 1s for 1s"}}, {Servers: 3, Changes: []string{"lost"}},
+		{Servers: 3, Changes: inOrder("pause n9 #? = at 1s for 1s")}, {Servers: 3, Changes: inOrder("lost")},
 		{Servers: 3, Set: []string{"cluster.nodes=99"}},
 	} {
 		if got := ask(q); got.Error == "" || got.Done != nil {

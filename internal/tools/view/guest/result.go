@@ -28,6 +28,7 @@ type Done struct {
 	Differs    int64    `json:"differs"`    // with changes: when the first event differs; -1 if none does
 	New        int64    `json:"new"`        // the same, compared with Request.Last
 	Overrides  []string `json:"overrides"`  // the lines of the case
+	Replaced   []int    `json:"replaced"`   // the IDs of the changes that a later one deletes or replaces
 	File       string   `json:"file"`       // its seed file
 	ListedOnly bool     `json:"listedOnly"` // clients do only the operations in the lines
 	// Processes are those of the run. Listed has the numbers of the operations in the lines, by client.

@@ -13,7 +13,7 @@ function addressOfView() {
   const request = original.request === start.request ? {} : original.request;
   const fields = [
     ["digest", shown().done?.digest], ...RUN_FIELDS.map((name) => [name, request[name]]),
-    ...changes.flatMap((c) => [["change", c.line], ["words", c.text]]),
+    ...changes.flatMap((c) => [["change", c.line], ["id", String(c.id)], ["words", c.text]]),
     ["at", (time / 1e9).toFixed(9)], ["zoom", $("span").value], ...Object.entries(namesOf(picked)),
   ];
   return location.href.replace(/#.*/, "") + "#" + new URLSearchParams(fields.filter(([, value]) => value));
@@ -26,7 +26,7 @@ async function viewInAddress() {
   let request = start.request;
   if (packed) request = { case: packed, file: await unpacked(packed, "deflate-raw"), name: "the link" };
   else if (servers || scenario) request = { servers: Number(servers ?? 0), scenario, seed };
-  const changes = all.getAll("change").map((line, i) => ({ line, text: all.getAll("words")[i] || line }));
+  const changes = all.getAll("change").map((line, i) => ({ id: Number(all.getAll("id")[i] ?? i), line, text: all.getAll("words")[i] || line }));
   return { digest, request, changes, time: Math.round(Number(at) * 1e9), zoom, names };
 }
 

@@ -55,9 +55,10 @@ document.addEventListener("keydown", (e) => {
   if (e.ctrlKey || e.metaKey || e.altKey || /^(SELECT|INPUT|TEXTAREA)$/.test(e.target.tagName) && e.target.id !== "slider") return;
   if (e.key === " " && /^(BUTTON|SUMMARY)$/.test(e.target.tagName)) return; // it presses the button
   if ([" ", "Home", "End"].includes(e.key) && e.target.closest("#why, #picked, .list ol")) return; // it scrolls the text
+  const action = KEYS[e.key] ?? KEYS[e.key.toLowerCase()];
   if (e.key === "Home" || e.key === "End") jump(e.key === "Home" ? 0 : shown().now);
-  else if (!KEYS[e.key] || $(KEYS[e.key]).closest("[hidden]")) return;
-  else ACTIONS[KEYS[e.key]]();
+  else if (!action || $(action).closest("[hidden]")) return;
+  else ACTIONS[action]();
   e.preventDefault();
 });
 
@@ -71,7 +72,8 @@ function buildJumps(run) {
 
 function save() {
   const url = URL.createObjectURL(new Blob([shown().done.file], { type: "text/plain" }));
-  html("a", { href: url, download: shown().done.title.replace(/[^A-Za-z0-9]+/g, "-") + (changed ? "-changed" : "") + ".seed" }).click();
+  const given = !changed && original.request === start.request && start.file; // the commands in that file have its name
+  html("a", { href: url, download: given || shown().done.title.replace(/[^A-Za-z0-9]+/g, "-") + (changed ? "-changed" : "") + ".seed" }).click();
   URL.revokeObjectURL(url);
 }
 

@@ -275,12 +275,13 @@ class Diagram {
     this.hits.push({ at: moment.at, text: `${moment.proc} ${moment.text}`, from: [x, y], to: [x, y] });
   }
 
-  // causes draws the numbers that the key events have in the list "Why it broke".
+  // causes draws the numbers that the key events have in the list "Why it broke". Crowded ones move to the left, so that no cause seems
+  // to follow the violation.
   causes(run) {
-    (this.numbered && run.why?.key || []).forEach((e, i) => {
+    [...(this.numbered && run.why?.key || []).entries()].reverse().forEach(([i, e]) => {
       if (e.at < this.drawn.from || e.at > this.drawn.to) return;
       const lane = e.procs?.length === 1 && this.lanes.get(e.procs[0]);
-      const places = Array.from({ length: 60 }, (_, n) => [this.x(e.at) + 4 * n, (lane?.server ? lane.y - 16 : 25) + 4]);
+      const places = Array.from({ length: 60 }, (_, n) => [this.x(e.at) - 4 * n, (lane?.server ? lane.y - 16 : 25) + 4]);
       const draw = (x, y) => this.texts.push(svg("g", { class: "badge" }, svg("circle", { cx: x, cy: y - 4, r: 8 }), svg("text", { x, y }, String(i + 1))));
       this.labels.add(RANK.badge, "letter", String(i + 1), places, draw, 4.5);
     });

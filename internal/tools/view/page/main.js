@@ -10,7 +10,7 @@ Then click the leader and crash it, or click a client and type its next operatio
 
 let original = Object.assign(new Run(start.request), { fails: start.broken }); // the run of the case
 let changed = null; // the run of the changed case, or null
-let changes = []; // { line, text }
+let changes = []; // { id, line, text }: see Change of the simulator
 let before = [[], null]; // changes and changed before the last change, in case it is a mistake
 let time = 0;
 let stretch = null; // of time in the diagrams: { from, span, held }
@@ -121,10 +121,9 @@ function showKeyEvent(e) {
   if (PHONE.matches) $("panes").scrollIntoView();
 }
 
-// addChange replaces the change of the same subject. Faults that the reader adds have no number yet, and so never share one.
+// addChange takes an id above all others. So a deletion, which follows its fault, never means a later fault.
 function addChange(line, text) {
-  const subjectOf = (other) => (other.includes("#?") ? other : other.split(" = ")[0]);
-  runChanges([...changes.filter((c) => subjectOf(c.line) !== subjectOf(line)), { line, text }]);
+  runChanges([...changes, { id: Math.max(-1, ...changes.map((c) => c.id)) + 1, line, text }]);
 }
 
 function runChanges(wanted) {
@@ -141,7 +140,7 @@ function runChanges(wanted) {
   changed.roles = new Map(original.roles);
   $("newcomers").hidden = true;
   const fails = !!original.fails || original.done?.broken.length > 0;
-  follow(changed, "change", { ...original.request, changes: changes.map((c) => c.line), first: original.id, last: before[1]?.id, fails });
+  follow(changed, "change", { ...original.request, changes, first: original.id, last: before[1]?.id, fails });
 }
 
 // buildPanes makes the pictures of each run: its servers, and its diagram below them.
@@ -158,6 +157,7 @@ function buildPanes() {
 function pick(what, byKeyboard) {
   [picked, playing, whatIf.mistake] = [what, false, ""];
   draw();
+  $("picked").parentElement.scrollTop = 0;
   if (byKeyboard) ($("picked").querySelector(".offer :is(button, input, select)") ?? $("picked").querySelector(".close")).focus();
 }
 

@@ -82,9 +82,9 @@ class WhatIf {
   // disturbances lists what struck near a time, with buttons that delete it.
   disturbances(run, time) {
     const at = Math.max(0, lastAt(run.struck, time));
-    const near = run.struck.slice(Math.max(0, at - 4), at + 4);
+    const near = run.struck.slice(Math.max(0, at - 2), at + 4);
     if (!outdated($("struck"), ...near)) return;
-    refill($("struck"), ...near.map((s) => html("li", {}, `${seconds(s.at)}: ${s.text} `,
+    refill($("struck"), ...near.map((s) => html("li", { class: "bar" }, html("span", {}, `${seconds(s.at)}: ${s.text}`),
       html("button", { onclick: () => this.change(asText(s.values.line).replace(/ = .*/, " = calm"), `deleted at ${seconds(s.at)}: ${s.text}`), "aria-label": "delete: " + s.text }, "Delete"))));
     if (near.length === 0) $("struck").replaceChildren(html("li", {}, "none"));
   }
@@ -110,7 +110,7 @@ function drawChanges() {
   const list = (faults, words) => (faults.length === 0 ? "" : html("details", {}, html("summary", {}, `${words}: ${faults.length}`),
     html("ul", {}, ...faults.slice(0, FEW_FAULTS).map((s) => html("li", {}, `${seconds(s.at)}: ${s.text}`)))));
   refill($("changes"), html("h2", {}, "Changes"),
-    ...changes.map((c) => html("p", { class: "bar" }, html("span", {}, c.text), html("button", { onclick: () => takeBack(c), "aria-label": "take back: " + c.text }, "Take back"))),
+    ...changes.map((c) => html("p", { class: "bar" }, html(changed?.done?.replaced?.includes(c.id) ? "s" : "span", {}, c.text), html("button", { onclick: () => takeBack(c), "aria-label": "take back: " + c.text }, "Take back"))),
     ...(changed?.done ? [list(faultsOnlyIn(original, changed), "Other faults that the changed run lacks"), list(faultsOnlyIn(changed, original), "Other faults that only the changed run has")] : []));
 }
 
