@@ -28,15 +28,15 @@ func TestFileOfAPageConfirmsAFix(t *testing.T) {
 		c.Open("file://"+must(filepath.Abs("page.html")), 1366, 768, false)
 		c.Wait("document.body?.dataset.digest")
 	}
-	save := func() string { return c.Download("$('save').click()", "mixed-seed-"+seed+".seed") }
+	save := func(name string) string { return c.Download("$('save').click()", name) }
 
 	open(found)
 	c.Shows("#verdict", "A sync of the folder is missing")
-	if saved := save(); saved != string(must(os.ReadFile(found))) {
+	if saved := save(filepath.Base(found)); saved != string(must(os.ReadFile(found))) {
 		t.Errorf("the page saves another file than the campaign's own:\n%s", saved)
 	}
 	open("mixed --seed " + seed)
-	must(0, os.WriteFile("saved.seed", []byte(save()), 0o644))
+	must(0, os.WriteFile("saved.seed", []byte(save("mixed-seed-"+seed+".seed")), 0o644))
 	simrun(t, cli.ExitPass, "export saved.seed --porcupine", "<title>Porcupine</title>", "loses power")
 
 	must(0, os.WriteFile("sim/server/main.go", correct, 0o644))
