@@ -20,6 +20,19 @@ func TestWritesNeedNoSwitch(t *testing.T) {
 	}
 }
 
+func TestPredictionsAreNotInTheDigest(t *testing.T) {
+	digests := map[bool]uint64{}
+	for _, knowsCallers := range []bool{false, true} {
+		w := newWorld(t, 1)
+		w.n1.config.KnowsCallers = knowsCallers
+		w.n1.start("download").finish(Exit{})
+		digests[knowsCallers] = w.run.Kernel.Digest().Sum()
+	}
+	if digests[false] != digests[true] {
+		t.Errorf("the digests are %v", digests)
+	}
+}
+
 func TestNoWriteIsPredictedOnAFullDisk(t *testing.T) {
 	m := newWorld(t, 1).n1
 	d := disk.New(&m.w.run.Kernel, m.id, disk.Options{EventKind: stage.EventSync})

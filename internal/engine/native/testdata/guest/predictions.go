@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func init() { modes["journal"], modes["fill"] = journal, fill }
+func init() { modes["journal"], modes["fill"], modes["download"] = journal, fill, download }
 
 // journal writes to a plain file and to a mapped one, and reads each write from the mapping at once.
 func journal() {
@@ -50,4 +50,13 @@ func fill() {
 	fmt.Println(f.WriteString("b"))
 	time.Sleep(time.Second)
 	fmt.Println(f.WriteString("c"))
+}
+
+// download copies more bytes from a socket to a file than one hint has.
+func download() {
+	ends, f := must(syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_NONBLOCK, 0)), must(os.Create("file"))
+	part := make([]byte, 4<<10)
+	for left := must(syscall.Write(ends[0], make([]byte, 8*len(part)))); left > 0; {
+		left -= must(f.Write(part[:must(syscall.Read(ends[1], part))]))
+	}
 }
