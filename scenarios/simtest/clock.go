@@ -29,12 +29,14 @@ type clockOrder struct {
 	Seed           uint64
 	Ticks          int           // in the longest pause; 0 for clockTicks
 	Budget         time.Duration // real time for the pauses
+	Hang           time.Duration // real time in which the clock must move; 0 for no limit
 	Deadline       time.Time     // zero for none
 }
 
 type clockReport struct {
 	IsPausing bool // there is no result yet
 	Breach    string
+	IsStill   bool // the clock has not moved in clockOrder.Hang
 	IsSlow    bool // the budget has ended before the pauses
 }
 
@@ -43,7 +45,7 @@ type clockReport struct {
 func checkClock(t testing.TB, o clockOrder, l limit) (clockReport, error) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	o.Test, o.Budget = t.Name(), l.search(o.Budget)
+	o.Test, o.Budget, o.Hang = t.Name(), l.search(o.Budget), l.hang
 	if l.hang > 0 {
 		l.hang += o.Budget
 	}
@@ -65,14 +67,14 @@ func checkClock(t testing.TB, o clockOrder, l limit) (clockReport, error) {
 	switch r := out.report; {
 	case r != nil && r.IsSlow:
 		return clockReport{}, fmt.Errorf("its timers did not pass through a year within %v; make their work cheaper in this test, or raise -sim.clock", o.Budget)
-	case r != nil && !r.IsPausing:
+	case r != nil && !r.IsPausing && !r.IsStill:
 		return *r, nil
 	case out.hasLeftBubble, r == nil && bytes.Contains(out.text, []byte("panic: deadlock")):
 		return clockReport{}, errors.New("it shares a channel or a timer with a goroutine that it has not started itself; let each instance start its own")
 	case r == nil:
 		return clockReport{}, fmt.Errorf("a second process of the test did not get to the pauses (%w); if TestMain or the test takes a lock or a port, "+
 			"leave that out while the variable %s is set", cmp.Or(ctx.Err(), err, errors.New("it ended")), clockVariable)
-	case isLate:
+	case isLate, r.IsStill:
 		return clockReport{}, errors.New("no time passes while one of its goroutines runs, or waits for a socket or a channel from outside the instance; " +
 			"let Machine start no such goroutine")
 	}
@@ -167,8 +169,17 @@ func letTimePass(t *testing.T, app *application.Subject, order clockOrder) {
 	if !order.Deadline.IsZero() {
 		timeout = time.After(time.Until(order.Deadline))
 	}
-	select {
-	case <-done:
-	case <-timeout:
+	for looks := time.Tick(order.Hang); ; {
+		select {
+		case <-done:
+			return
+		case <-timeout:
+			return
+		case <-looks:
+			if !trial.hasMoved.Swap(false) {
+				tell(clockReport{IsStill: true})
+				return
+			}
+		}
 	}
 }

@@ -207,7 +207,7 @@ func TestSeedsChecksTheContractAndTheModel(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			cat := tallyCatalogue(t, tc.prepare, tc.acceptsAll)
-			got := strings.Join(seeds(t, cat, "tally", settings{seed: 7, runs: 1, hang: time.Minute, clock: cmp.Or(tc.clock, time.Minute), ticks: cmp.Or(tc.ticks, 10_000)}, nil), "\n")
+			got := strings.Join(seeds(t, cat, "tally", settings{seed: 7, runs: 1, hang: time.Minute, clock: cmp.Or(tc.clock, 5*time.Minute), ticks: cmp.Or(tc.ticks, 10_000)}, nil), "\n")
 			if !strings.Contains(got, tc.want) || tc.want == "" && got != "" {
 				t.Errorf("got %q, want %q", got, tc.want)
 			}
@@ -248,8 +248,8 @@ func TestClockThatStandsStillIsInconclusive(t *testing.T) {
 	if serveClock(t, app, "tally") {
 		return
 	}
-	if got, err := checkClock(t, clockOrder{Scenario: "tally", Budget: 100 * time.Millisecond}, limit{hang: time.Second}); err == nil {
-		t.Errorf("%+v", got)
+	if got, err := checkClock(t, clockOrder{Scenario: "tally", Budget: time.Minute}, limit{hang: time.Second}); err == nil || !strings.Contains(err.Error(), "no time passes") {
+		t.Errorf("%+v, %v", got, err)
 	}
 }
 

@@ -21,8 +21,8 @@
 //	                                           seed and the function that does not return
 //	go test -sim.shrink=1m                     looks longer for a smaller case of a failure (default 10s;
 //	                                           0 does not look)
-//	go test -sim.clock=5m                      gives the ticker of a state machine longer to pass through a year, in
-//	                                           the check that it ignores the clock (default 1m; 0 does not check)
+//	go test -sim.clock=20m                     gives the ticker of a state machine longer to pass through a year, in
+//	                                           the check that it ignores the clock (default 5m; 0 does not check)
 //
 // Each flag can also be set in the environment: SIM_SEED, SIM_RUNS, SIM_REPLAY, SIM_KNOWN,
 // SIM_MAX_INCONCLUSIVE, SIM_HANG, SIM_SHRINK, SIM_CLOCK. The flag has priority.
@@ -63,7 +63,7 @@ func register(set *flag.FlagSet) *Flags {
 		maxInconclusive: set.String("sim.max-inconclusive", "",
 			"`share` of inconclusive runs of a scenario above which its test fails (SIM_MAX_INCONCLUSIVE; default "+defaultShare+")"),
 		shrink: set.String("sim.shrink", "", "longest `time` to look for a smaller case of a failure; 0 does not look (SIM_SHRINK; default 10s)"),
-		clock:  set.String("sim.clock", "", "longest real `time` for the pauses in the check that a state machine ignores the clock; 0 does not check (SIM_CLOCK; default 1m)"),
+		clock:  set.String("sim.clock", "", "longest real `time` for the pauses in the check that a state machine ignores the clock; 0 does not check (SIM_CLOCK; default 5m)"),
 		hang:   set.String("sim.hang", "", "longest `time` that a run may take; 0 for no limit (SIM_HANG; default 1m)"),
 	}
 }
@@ -88,7 +88,7 @@ type settings struct {
 }
 
 func (f *Flags) settings() (settings, error) {
-	s := settings{seed: 1, replay: given(f.replay, "SIM_REPLAY"), known: given(f.known, "SIM_KNOWN"), hang: campaign.DefaultHang, shrink: 10 * time.Second, clock: time.Minute}
+	s := settings{seed: 1, replay: given(f.replay, "SIM_REPLAY"), known: given(f.known, "SIM_KNOWN"), hang: campaign.DefaultHang, shrink: 10 * time.Second, clock: 5 * time.Minute}
 	var err error
 	if text := given(f.seed, "SIM_SEED"); strings.EqualFold(text, campaign.RandomSeed) {
 		s.seed, s.isRandom = campaign.DrawSeed(), true

@@ -47,6 +47,9 @@ type clockTrial struct {
 	trace   machinecheck.Trace
 	ticks   int           // in the longest pause
 	budget  time.Duration // real time for the pauses
+
+	isOver   atomic.Bool // the budget has ended
+	hasMoved atomic.Bool // its clock, since the caller has last cleared this
 }
 
 // run calls begin before the first pause. The machine's speed decides only whether there is a result, and never which.
@@ -54,19 +57,18 @@ func (c *clockTrial) run(begin func()) clockReport {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a tick that wakes another thread takes far longer
 	b := newBubble(c.t, firstTime)
 	m := c.newInstance(b)
-	var isOver atomic.Bool
 	var longest time.Duration
 	for step, pause := range pauses() {
 		if step == firstPaused {
 			begin()
-			defer time.AfterFunc(c.budget, func() { isOver.Store(true) }).Stop()
+			defer time.AfterFunc(c.budget, func() { c.isOver.Store(true) }).Stop()
 		}
 		ticks := c.ticks / shortShare
 		if pause == longestPause {
 			ticks = c.ticks
 		}
 		var hasPassed bool
-		b.do(func() { hasPassed = sleep(pause, ticks, &isOver) })
+		b.do(func() { hasPassed = c.sleep(pause, ticks) })
 		if !hasPassed {
 			return clockReport{IsSlow: true}
 		}
@@ -115,11 +117,11 @@ func (b bubble) do(f func()) {
 }
 
 // sleep lets a pause pass in the caller's bubble, unless the real time is over first. A timer fires at most ticks times, so a frequent one is late.
-func sleep(pause time.Duration, ticks int, isOver *atomic.Bool) (hasPassed bool) {
+func (c *clockTrial) sleep(pause time.Duration, ticks int) (hasPassed bool) {
 	synctest.Wait()
 	timers, step := timersOfBubble(), pause/time.Duration(ticks)
 	for end := time.Now().Add(pause); time.Now().Before(end); {
-		if isOver.Load() {
+		if c.isOver.Load() {
 			return false
 		}
 		wait := step
@@ -131,6 +133,7 @@ func sleep(pause time.Duration, ticks int, isOver *atomic.Bool) (hasPassed bool)
 			timers.postpone(time.Now().Add(wait))
 		}
 		synctest.Sleep(wait)
+		c.hasMoved.Store(true)
 	}
 	return true
 }

@@ -48,9 +48,9 @@ func TestSettings(t *testing.T) {
 		}
 	}
 	s, err := parse()
-	check(s, err, settings{seed: 1, share: sim.Ratio{Num: 1, Den: 100}, hang: time.Minute, shrink: 10 * time.Second, clock: time.Minute})
+	check(s, err, settings{seed: 1, share: sim.Ratio{Num: 1, Den: 100}, hang: time.Minute, shrink: 10 * time.Second, clock: 5 * time.Minute})
 	s, err = parse("-sim.seed=0x2a", "-sim.runs=3", "-sim.replay=x.seed", "-sim.max-inconclusive=1/3", "-sim.hang=2s", "-sim.shrink=3s")
-	check(s, err, settings{seed: 42, runs: 3, replay: "x.seed", share: sim.Ratio{Num: 1, Den: 3}, hang: 2 * time.Second, shrink: 3 * time.Second, clock: time.Minute})
+	check(s, err, settings{seed: 42, runs: 3, replay: "x.seed", share: sim.Ratio{Num: 1, Den: 3}, hang: 2 * time.Second, shrink: 3 * time.Second, clock: 5 * time.Minute})
 	t.Setenv("SIM_SEED", "82c7a43")
 	t.Setenv("SIM_RUNS", "7")
 	t.Setenv("SIM_REPLAY", "y.seed")
@@ -58,7 +58,7 @@ func TestSettings(t *testing.T) {
 	t.Setenv("SIM_HANG", "0")
 	t.Setenv("SIM_SHRINK", "0")
 	s, err = parse("-sim.runs=3")
-	check(s, err, settings{seed: 0x82c7a43, runs: 3, replay: "y.seed", share: sim.Ratio{Num: 1, Den: 2}, hang: 0, clock: time.Minute})
+	check(s, err, settings{seed: 0x82c7a43, runs: 3, replay: "y.seed", share: sim.Ratio{Num: 1, Den: 2}, hang: 0, clock: 5 * time.Minute})
 	for _, bad := range []string{"-sim.runs=0", "-sim.runs=many", "-sim.seed=many", "-sim.max-inconclusive=many", "-sim.hang=many", "-sim.hang=-1s", "-sim.shrink=many"} {
 		if _, err := parse(bad); err == nil || !strings.Contains(err.Error(), bad[1:9]) {
 			t.Errorf("%s: %v", bad, err)

@@ -59,7 +59,7 @@ func TestChangesOfCalmCluster(t *testing.T) {
 	do(cut(5), "3,5")
 	c.Shows("#changes s", "n1 is cut off at 2")
 	screenshot(t, c, "what-if")
-	expect(`draw(), [$("changes").querySelector("button"), $("struck").lastChild.lastChild].every((button) => {
+	expect(`draw(), [...$("picked").querySelectorAll(".offer button"), [...$("changes").querySelectorAll("button")].at(-1), $("struck").lastChild.lastChild].every((button) => {
 		const box = button.getBoundingClientRect();
 		return document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2) === button;
 	})`, "true")
@@ -99,7 +99,7 @@ func TestChangesOfCalmCluster(t *testing.T) {
 	c.Run(`open({ servers: 5 }); const add = original.add; original.add = (part) => { add.call(original, part); if (!moved) jump(12345); }`)
 	complete(c)
 	expect("time", "12345")
-	c.Run("jump(2.1e9)")
+	expect(`$("other").close(); jump(2.1e9); draw(); panes[0].diagram.bottom <= panes[0].diagram.height`, "true")
 	screenshot(t, c, "five-servers")
 }
 

@@ -75,8 +75,8 @@ class Diagram {
     this.moved = DIAGRAM.left + (this.drawn.from - from) * this.scale;
     this.content.setAttribute("transform", `translate(${this.moved} 0)`);
     this.now.setAttribute("d", `M${this.x(time)} 16V${this.bottom}`);
-    const wrong = this.lanes.get(run.wrong?.client);
-    if (outdated(this.room, wrong?.top, this.height) && wrong) this.room.scrollTop = wrong.top + wrong.rows * wrong.bar - this.height;
+    const current = this.lanes.get(picked?.client ?? run.wrong?.client);
+    if (outdated(this.room, current?.top, this.height) && current) this.room.scrollTop = current.top + current.rows * current.bar - this.height;
   }
 
   // layOut gives each process its lane: { y, top, rows, bar }. If the room is too small, only the clients

@@ -4,6 +4,7 @@
 const $ = (id) => document.getElementById(id);
 const PHONE = matchMedia("(max-width: 900px)");
 const [LOW_WINDOW, TALL_WINDOW] = [700, 850]; // heights in pixels
+const FEW_SERVERS = 3; // their lanes and the plot of latency fit into a window that is not tall
 const BY_NUMBER = new Intl.Collator("en", { numeric: true }).compare; // c2 before c10
 
 const SVG = "http://www.w3.org/2000/svg";

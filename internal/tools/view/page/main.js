@@ -83,6 +83,8 @@ function refuse(run, error) {
 // conclude chooses the time and the selection when the shown run is complete. It keeps a time that the reader has chosen.
 function conclude(run) {
   const news = before[1] ? run.done.new : run.done.differs; // what the last of several changes has changed
+  const isCrowded = run.named("server").length > FEW_SERVERS && innerHeight < TALL_WINDOW && !PHONE.matches;
+  if (run === original && isCrowded) $("latency").open = false;
   if (!moved && !playing) {
     if (run === original || linked) showFirst(run);
     else if (news >= 0) jump(news);

@@ -112,6 +112,8 @@ function drawChanges() {
   refill($("changes"), html("h2", {}, "Changes"),
     ...changes.map((c) => html("p", { class: "bar" }, html(changed?.done?.replaced?.includes(c.id) ? "s" : "span", {}, c.text), html("button", { onclick: () => takeBack(c), "aria-label": "take back: " + c.text }, "Take back"))),
     ...(changed?.done ? [list(faultsOnlyIn(original, changed), "Other faults that the changed run lacks"), list(faultsOnlyIn(changed, original), "Other faults that only the changed run has")] : []));
+  const newest = [...$("changes").querySelectorAll("p")].at(-1)?.getBoundingClientRect();
+  if (newest) $("changes").scrollTop += newest.bottom - $("changes").getBoundingClientRect().bottom + 8;
 }
 
 // faultsOnlyIn returns the faults of a run that another run lacks, without the reader's own changes. Those of single messages come last.
