@@ -16,14 +16,16 @@ import (
 
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/realfile"
+	"raftsim/internal/run/variables"
 	"raftsim/sim"
 )
 
 // Writer collects the files of a bundle. Write reports the first error of the methods that add one.
 type Writer struct {
 	Manifest
-	Path    string         // of the archive
-	Ignored origin.Ignored // the engines leave out these files
+	Path    string           // of the archive
+	Ignored origin.Ignored   // the engines leave out these files
+	Paths   *variables.Paths // of the command; no name has their values
 
 	listed   map[File]bool
 	paths    map[Hash]string
@@ -91,7 +93,7 @@ func (w *Writer) addFile(f File, path string) Hash {
 }
 
 func (w *Writer) list(f File) {
-	f.Name = sim.Printable(f.Name)
+	f.Name = sim.Printable(w.Paths.Path(f.Name))
 	if !w.listed[f] {
 		w.listed[f] = true
 		w.Files = append(w.Files, f)

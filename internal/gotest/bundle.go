@@ -3,16 +3,19 @@ package gotest
 // A bundle has all results of Compile. Its files are those of the simulated machine that git does not ignore.
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"raftsim/internal/bundle"
 	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/origin"
+	"raftsim/internal/run/variables"
 )
 
 // Bundled is one build of the tests of a package in a bundle.
@@ -61,7 +64,7 @@ func (s *System) Pack(w *bundle.Writer) (bundle.Hash, error) {
 	var notes strings.Builder
 	s.noteLimits(&notes)
 	m := &s.module
-	p := packedBuild{Tested: m.tested, Hash: m.hash, Alias: m.alias, Checks: checks, TestCode: new(s.testCode()), Notes: notes.String()}
+	p := packedBuild{Tested: m.tested, Hash: m.hash, Alias: m.alias, Checks: checks, TestCode: new(s.testCode()), Notes: w.Paths.Text(notes.String())}
 	p.Tests = w.AddProgram("tests of "+s.Package.Name+race, s.binary.Executable)
 	for _, program := range s.programs {
 		child := packedChild{Name: program.Name, Folder: program.Folder}
@@ -72,18 +75,44 @@ func (s *System) Pack(w *bundle.Writer) (bundle.Hash, error) {
 		}
 		p.Children = append(p.Children, child)
 	}
+	var kept []native.File
 	for _, f := range m.files {
 		if w.Ignored.LeavesOut(m.root, m.outside(f.Name)) {
 			p.Hash = hashWith(p.Hash, "without", f.Name)
-			continue
+		} else {
+			kept = append(kept, f)
 		}
-		packed := packedFile{Name: []byte(f.Name), Mode: f.Mode}
-		if !strings.HasSuffix(f.Name, "/") {
-			packed.Content = w.Add(f.Name, f.Content)
+	}
+	standIns := m.standIns(w, kept)
+	for _, f := range kept {
+		name := standIns.Replace(f.Name)
+		if name != f.Name {
+			p.Hash = hashWith(p.Hash, "renamed", name)
+		}
+		packed := packedFile{Name: []byte(name), Mode: f.Mode}
+		if !strings.HasSuffix(name, "/") {
+			packed.Content = w.Add(name, f.Content)
 		}
 		p.Files = append(p.Files, packed)
 	}
 	return w.AddJSON("list of the files for "+s.Package.Name+race, p), nil
+}
+
+// standIns takes the values of variables out of the names that only --include has given to a bundle.
+func (m *moduleCopy) standIns(w *bundle.Writer, files []native.File) *strings.Replacer {
+	var included []string
+	others := []string{m.name, m.tested}
+	for _, f := range files {
+		if w.Ignored.Excepts(m.outside(f.Name)) {
+			included = append(included, f.Name)
+		} else if !strings.HasSuffix(f.Name, "/") {
+			others = append(others, f.Name)
+		}
+	}
+	return w.Paths.StandIns(included, func(word string) bool {
+		hasWord := func(f native.File) bool { return bytes.Contains(f.Content, []byte(word)) }
+		return strings.Contains(strings.Join(others, "\n"), word) || slices.ContainsFunc(files, hasWord)
+	})
 }
 
 // Untracked returns origin.Untracked for the files that Pack adds.
@@ -127,8 +156,9 @@ func (s *System) unpack(notes io.Writer) (err error) {
 func (s *System) unpackModule(p *packedBuild) error {
 	shared := cmp.Or(s.Module, new(Module))
 	s.module = moduleCopy{name: s.Package.Name, tested: p.Tested, hash: p.Hash, alias: p.Alias, sources: map[string][]byte{}}
+	realNames := variables.RealNames(s.Flags.passed())
 	for _, packed := range p.Files {
-		f := native.File{Name: string(packed.Name), Mode: packed.Mode}
+		f := native.File{Name: realNames.Replace(string(packed.Name)), Mode: packed.Mode}
 		if packed.Content != "" {
 			c, err := shared.read(s.Bundled.Bundle.Path(packed.Content))
 			if err != nil {

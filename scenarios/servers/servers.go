@@ -24,7 +24,7 @@ import (
 // It returns an error for a wrong file or flag, for a variable that is not set,
 // for a program that does not compile, and on other platforms than linux/amd64 and linux/arm64.
 func Scenarios(ctx context.Context, path string, flags ...string) ([]scenarios.Scenario, error) {
-	set, err := programs.Open(variables.ExpandPath(path), withPlaceholders(flags))
+	set, err := programs.Open(path, withPlaceholders(flags))
 	if err != nil {
 		return nil, err
 	}

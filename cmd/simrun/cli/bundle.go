@@ -44,6 +44,7 @@ func (a *app) writeBundle(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return fmt.Errorf("-o %s: %w", path, err)
 	}
+	w.Paths = a.Paths()
 	w.Subject = "only the scenarios that are built into " + a.Name()
 	if a.Source() != nil {
 		if err := a.Source().Pack(cmd, w); err != nil {

@@ -17,6 +17,8 @@ type Tested struct {
 	Work Work
 	// loose has the keys that demand less than they could, apart from those with a negative level.
 	loose []Demand
+	// fits has further names of the subject. Another record may demand them, but this one does not.
+	fits []string
 }
 
 // Demand is one thing that runs do or demand. A higher level can show more, and a missing name has the level 0. So a fault
@@ -43,10 +45,15 @@ func (r Rules) Match(signature string) bool {
 
 // AddSubject names a program under test.
 func (t *Tested) AddSubject(name string) {
-	if name = "subject " + name; t.level(name) == 0 {
+	if name = ofSubject + name; t.level(name) == 0 {
 		t.AddPromise(AllRules(), name, 1)
 	}
 }
+
+const ofSubject = "subject "
+
+// FitSubject adds a name that another record may have for the same program.
+func (t *Tested) FitSubject(name string) { t.fits = append(t.fits, ofSubject+name) }
 
 // AddSearch adds to the level of something that only decides which cases the seeds choose.
 func (t *Tested) AddSearch(name string, level int64) { t.AddPromise(nil, name, level) }
@@ -90,7 +97,7 @@ func (t *Tested) level(name string) int64 {
 
 // PromisesOf returns the demands on which the verdict of one rule depends.
 func (t *Tested) PromisesOf(signature string) *Tested {
-	part := new(Tested)
+	part := &Tested{fits: t.fits}
 	for _, d := range t.Demands {
 		if d.Rules.Match(signature) {
 			part.AddSearch(d.Name, d.Level)
@@ -102,7 +109,8 @@ func (t *Tested) PromisesOf(signature string) *Tested {
 // WeakerThan returns the names of the demands whose level is lower than in another record.
 func (t *Tested) WeakerThan(other *Tested) (names []string) {
 	for _, d := range slices.Concat(t.Demands, other.Demands) {
-		if t.level(d.Name) < other.level(d.Name) && !slices.Contains(names, d.Name) {
+		isLower := t.level(d.Name) < other.level(d.Name) && !slices.Contains(t.fits, d.Name)
+		if isLower && !slices.Contains(names, d.Name) {
 			names = append(names, d.Name)
 		}
 	}

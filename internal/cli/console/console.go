@@ -24,6 +24,7 @@ type Console struct {
 	name           string // of the program
 	out, err       io.Writer
 	colours        bool // out shows them
+	showsValues    bool // out is a terminal, and has paths as they are
 	format         string
 	code           int
 	verbose, quiet bool // of the commands that have these flags
@@ -33,7 +34,7 @@ type Console struct {
 
 // New returns a console for text. Errors begin with the name of the program.
 func New(name string, stdout, stderr io.Writer) *Console {
-	c := &Console{name: name, colours: colourful(stdout), format: Text, paths: new(variables.Paths)}
+	c := &Console{name: name, colours: colourful(stdout), showsValues: Terminal(stdout) != nil, format: Text, paths: new(variables.Paths)}
 	c.out = c.withoutValues(stdout)
 	c.err = c.withoutValues(stderr)
 	return c
@@ -62,7 +63,7 @@ func (c *Console) Flush() {
 // Into returns a copy whose results go to w, without colours.
 func (c *Console) Into(w io.Writer) *Console {
 	other := *c
-	other.out, other.colours = w, false
+	other.out, other.colours, other.showsValues = w, false, false
 	return &other
 }
 

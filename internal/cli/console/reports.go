@@ -2,6 +2,8 @@ package console
 
 import (
 	"encoding/json"
+	"io"
+	"strings"
 
 	"raftsim/internal/cli/document"
 	"raftsim/internal/cli/exit"
@@ -33,8 +35,13 @@ func (c *Console) WriteJSON(command string, r *document.Report) error {
 
 // Encode writes a value as the JSON document of the command.
 func (c *Console) Encode(result any) error {
-	enc := json.NewEncoder(c.out)
+	var text strings.Builder
+	enc := json.NewEncoder(&text)
 	enc.SetIndent("", "  ")
 	enc.SetEscapeHTML(false)
-	return exit.Unwritten(enc.Encode(result))
+	if err := enc.Encode(result); err != nil {
+		return exit.Unwritten(err)
+	}
+	_, err := io.WriteString(c.out, c.withReachablePaths(text.String()))
+	return exit.Unwritten(err)
 }

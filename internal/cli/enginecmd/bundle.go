@@ -129,24 +129,12 @@ func (s *source) openBundled(r subject.Request, b *bundle.Bundle) (*subject.Subj
 
 // loadBundled returns the cluster.toml of the bundle. Without a seed file, m gets the flags of the bundle.
 func (s *source) loadBundled(m *remembered) (*clusterfile.File, error) {
-	file, err := s.bundled.LoadFile()
-	if err != nil {
-		return nil, err
-	}
-	defaults := remembered{file: "the bundle"}
-	defaults.serverArgs, defaults.others = programs.TakeFlag(s.bundled.Flags, programs.FlagServerArg)
 	if m.file == "" {
-		*m = defaults
+		*m = remembered{file: "the bundle"}
+		m.serverArgs, m.others = programs.TakeFlag(s.bundled.Flags, programs.FlagServerArg)
 	}
 	if s.cover.profile != "" {
 		s.cover.packages = cmp.Or(s.cover.packages, s.bundled.CoverPackages)
 	}
-	// A folder here may have the same name as one of the build, but other code.
-	own, err := defaults.choices(file)
-	given, built := s.choices[clusterfile.FlagCheckout], own[clusterfile.FlagCheckout]
-	isBuilt := built != "" && filepath.Clean(given) == filepath.Clean(built)
-	if given != "" && given != clusterfile.AsInFile && !isBuilt {
-		return nil, bundle.Lacks(clusterfile.FlagCheckout + " " + given)
-	}
-	return file, err
+	return s.bundled.LoadFile(s.paths)
 }

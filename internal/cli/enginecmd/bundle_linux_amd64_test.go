@@ -24,6 +24,7 @@ var ignoredSecret = strings.ToUpper(bundleSecret)
 type worker struct {
 	*testing.T
 	top, work string
+	env       []string
 }
 
 func TestBundles(t *testing.T) {
@@ -33,6 +34,8 @@ func TestBundles(t *testing.T) {
 	t.Setenv("TOKEN", bundleSecret)
 	t.Run("servers", func(t *testing.T) { bundleOfServers(t, maker, either(testlevel.WithRepeats(), "7-12", "11")) })
 	t.Run("tests", func(t *testing.T) { bundleOfTests(t, maker) })
+	t.Run("variable in --cluster", func(t *testing.T) { bundleOfAVariableFolder(t, maker) })
+	t.Run("variable in --include", func(t *testing.T) { bundleOfAVariableFile(t, maker) })
 	t.Run("built-in", func(t *testing.T) {
 		t.Chdir(t.TempDir())
 		w := newWorker(t, maker, "")
@@ -64,7 +67,7 @@ func (w worker) run(code int, line string, parts ...string) string {
 	return outputOf(w.T, func(args []string, stdout, stderr io.Writer) int {
 		c := exec.Command(w.top+"/simrun", args...)
 		c.Dir, c.Stdout, c.Stderr = w.work, stdout, stderr
-		c.Env = []string{"PATH=", "HOME=" + w.top + "/home", "TMPDIR=" + w.top + "/home"}
+		c.Env = append([]string{"PATH=", "HOME=" + w.top + "/home", "TMPDIR=" + w.top + "/home"}, w.env...)
 		if os.Getuid() == 0 {
 			const nobody = 65534
 			c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
@@ -133,6 +136,51 @@ func bundleOfServers(t *testing.T, maker, seeds string) {
 	w.refuses("run calm --cluster .", "leave out --cluster")
 }
 
+// bundleOfAVariableFolder relies on newWorker, which looks for the value in each file.
+func bundleOfAVariableFolder(t *testing.T, maker string) {
+	t.Chdir(t.TempDir())
+	const folder = "a/" + bundleSecret
+	t.Setenv("FOLDER", folder)
+	simrun(t, cli.ExitPass, "init cluster "+folder)
+	edit(folder+"/cluster.toml", `dir = "sim"`, `dir = "../../a/sim"`)
+	must(0, os.CopyFS("a/sim", os.DirFS(folder+"/sim")))
+	const flags = "--cluster " + folder + " --server-dir " + folder + "/sim --cover c.out"
+	w := newWorker(t, maker, flags)
+	simrun(t, cli.ExitPass, "run calm "+flags)
+	for _, w.env = range [][]string{nil, {"FOLDER=/another/folder"}} {
+		w.run(cli.ExitPass, "run calm --cover c.out --save a.seed", "the servers of ${FOLDER}/cluster.toml")
+		w.run(cli.ExitPass, "replay a.seed --cover c.out", "this is the same run")
+		must(0, os.Remove(w.work+"/a.seed"))
+	}
+	if profile := textOf("c.out"); profile != textOf(w.work+"/c.out") || strings.Contains(profile, bundleSecret) {
+		t.Errorf("the profiles differ, or have the value:\n%.200s", profile)
+	}
+	tool(t, true, "go", "-C", folder+"/sim", "tool", "cover", "-func", must(filepath.Abs("c.out")))
+}
+
+const listingTest = `package mine
+
+import ("os"; "path/filepath"; "testing")
+
+func TestLists(t *testing.T) {
+	names, _ := filepath.Glob("testdata/*.json")
+	data, _ := os.ReadFile(names[0])
+	t.Error(names, string(data), names[0] == "testdata/"+os.Getenv("TOKEN")+".json")
+}
+`
+
+func bundleOfAVariableFile(t *testing.T, maker string) {
+	const file = "testdata/" + bundleSecret + ".json"
+	enterModule(t, map[string]string{"a_test.go": listingTest, file: "input", ".gitignore": "*.json"})
+	tool(t, true, "git", "init", "-q")
+	w := newWorker(t, maker, "--include "+file+" .")
+	if out := w.run(cli.ExitViolation, "test -count 1 --shrink 0", ".json] input false"); strings.Contains(out, bundleSecret) {
+		t.Error(out)
+	}
+	w.env = []string{"TOKEN=" + bundleSecret}
+	w.run(cli.ExitViolation, "test -count 1 --shrink 0 --env TOKEN", ".json] input true")
+}
+
 const bundledTest = `//go:build mine
 
 package a
@@ -185,4 +233,22 @@ func TestABundleLacksIgnoredFilesOfABinary(t *testing.T) {
 	tool(t, true, "zgrep", strings.ReplaceAll(ignoredSecret, "-", "+"), "b")
 	simrun(t, cli.ExitPass, "--cluster . bundle -o b --include app")
 	tool(t, true, "zgrep", ignoredSecret, "b")
+}
+
+func TestABinaryOutsideTheFolderOfItsClusterShowsNoValue(t *testing.T) {
+	needsPython(t)
+	t.Chdir(t.TempDir())
+	t.Setenv("FOLDER", ignoredSecret)
+	source := filepath.Join(t.TempDir(), ignoredSecret)
+	simrun(t, cli.ExitPass, "init cluster --binary /bin/true "+source+"/sim")
+	edit(source+"/sim/cluster.toml", `"/bin/true"`, `"../server"`)
+	tool(t, true, "cp", "/bin/true", source+"/server")
+	flag := "--cluster " + source + "/sim "
+	printed := simrun(t, cli.ExitViolation, flag+"run calm --save a.seed", "program-ended")
+	printed += simrun(t, cli.ExitPass, "export a.seed --folder report")
+	printed += simrun(t, cli.ExitPass, flag+"bundle -o b")
+	simrun(t, cli.ExitUsage, flag+"--server-arg="+ignoredSecret+" bundle -o c", `the programs get the variable "FOLDER"`)
+	must(0, os.Unsetenv("FOLDER"))
+	printed += simrun(t, cli.ExitViolation, "--bundle b run calm", "program-ended")
+	scanFiles(t, printed, ignoredSecret)
 }

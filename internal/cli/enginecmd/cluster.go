@@ -81,7 +81,7 @@ func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
 	}
 	c.file.Paths, c.shownPath = s.paths, s.paths.Path(c.file.Path)
 	if s.bundled != nil {
-		c.shownPath = cmp.Or(s.bundled.ShownPath, c.shownPath)
+		c.shownPath = s.bundled.Path
 	}
 	from := programs.FlagServerArg
 	if s.serverArgs == nil {
@@ -101,11 +101,14 @@ func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
 	c.system = cluster.NewSystem(set)
 	c.asked = c.system.Flags()
 	if s.bundled != nil {
-		c.system.Use(s.bundled)
+		err = c.system.Use(s.bundled)
 	} else if s.cluster == "" && m.cluster != "" && path != clusterfile.FileName {
 		c.system.RememberPath(m.cluster) // so a smaller case finds it from the same folders
 	} else {
 		c.system.RememberPath(c.file.Path)
+	}
+	if err != nil {
+		return nil, err
 	}
 	c.catalogue, err = scenarios.NewCatalogue(c.system.Scenarios()...)
 	return c, err
@@ -176,19 +179,7 @@ func (c *openedCluster) name() string {
 
 // needs returns the files that the keys binary, image and include name.
 func (c *openedCluster) needs() (all []subject.Need) {
-	var sources []build.Source
-	for _, role := range c.file.Roles {
-		sources = append(sources, role.Builds...)
-	}
-	for _, step := range c.file.Steps {
-		if step.Binary != nil {
-			sources = append(sources, *step.Binary)
-		}
-	}
-	for _, s := range sources {
-		if s.Binary == "" {
-			continue
-		}
+	for _, s := range c.file.Binaries() {
 		program := cmp.Or(s.Image, s.Binary) // an image contains its binary
 		for _, name := range append([]string{program}, s.Include...) {
 			all = append(all, subject.Need{Name: name, Dir: s.Dir})

@@ -35,7 +35,7 @@ func (s *source) readRemembered(r subject.Request) (m remembered, err error) {
 	m.text, err = scenarios.DecodeText(r.SeedFile, r.SeedText)
 	paths, rest := programs.TakeFlag(seedflags.Read(m.text), programs.FlagCluster)
 	if len(paths) > 0 {
-		m.cluster = s.paths.Add(filepath.FromSlash(paths[0]))
+		m.cluster = s.paths.Follow(filepath.FromSlash(paths[0]))
 	}
 	m.serverArgs, m.others = programs.TakeFlag(rest, programs.FlagServerArg)
 	return m, err

@@ -103,6 +103,7 @@ func (a *app) reportStores(dirs []string, f *reportFlags) error {
 			return err
 		}
 	}
+	hasLinks := a.Format() == console.HTML || a.Format() == console.Markdown && f.out != ""
 	var stores []*store.Store
 	var place *nightreport.Place
 	for _, dir := range slices.Backward(dirs) { // links prefer the first store
@@ -115,6 +116,9 @@ func (a *app) reportStores(dirs []string, f *reportFlags) error {
 		place = &nightreport.Place{
 			Store: dir, Files: s.Files(), From: filepath.Dir(f.out), Next: place,
 			Call: a.Program(), Program: a.BareProgram(), Bundle: a.Bundle().Path,
+		}
+		if hasLinks {
+			place.Linked = a.Reachable
 		}
 	}
 	h, err := store.HistoryOf(stores, f.expect)

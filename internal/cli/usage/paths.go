@@ -8,10 +8,11 @@ import (
 	"strings"
 
 	"raftsim/internal/run/realfile"
+	"raftsim/internal/run/variables"
 )
 
 // SeedFolder is the usual folder for new seed files.
-const SeedFolder = "simrun-out"
+const SeedFolder = variables.OwnFolder
 
 // StemBeside returns the start of the name for a file that a command makes from a seed file: its path without ".seed". A store
 // takes no such file, so the name for one of its cases is in SeedFolder, which StemBeside then creates.

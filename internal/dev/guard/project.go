@@ -210,7 +210,7 @@ var table = []room{
 
 	{name: "internal/crash/dump", floor: 6, imports: []string{"internal/crash/panicstack"}},
 	{name: "internal/crash/logs", floor: 6, imports: []string{"internal/crash/dump", "internal/crash/panicstack"}},
-	{name: "internal/bundle", floor: 6, imports: []string{"internal/run/origin", "internal/run/realfile", "internal/engine/program", "sim"}},
+	{name: "internal/bundle", floor: 6, imports: []string{"internal/run/origin", "internal/run/realfile", "internal/run/variables", "internal/engine/program", "sim"}},
 
 	// The engine runs programs on the simulated Linux. Package native never builds one.
 	{name: "internal/engine/linux internal/engine/linux/system", floor: 5, deterministic: true},

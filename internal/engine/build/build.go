@@ -33,6 +33,7 @@ import (
 // Source names a main package.
 type Source struct {
 	Dir         string // where the go command runs
+	DirName     string // stands for Dir on each machine; only bundles read it
 	Package     string // a path such as ./server, or an import path; "" is the package in Dir
 	Debug       bool   // add debug information, and write the scripts for debuggers
 	Unoptimized bool   // with Debug: for local packages and the module under test

@@ -19,7 +19,7 @@ import (
 
 // Program has the counters of all processes of one program. It is safe for concurrent use.
 type Program struct {
-	// Generated has the results of FindGenerated, on a machine without the source. It may be nil.
+	// Generated has the paths of the generated source files, after Detach. It may be nil.
 	Generated map[string]bool
 
 	folders              map[string]string // of the packages, by import path

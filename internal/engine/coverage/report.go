@@ -60,13 +60,17 @@ func isGenerated(name string) bool {
 	return err == nil && ast.IsGenerated(f)
 }
 
-// FindGenerated adds the paths of the program's generated source files to a set.
-func (p *Program) FindGenerated(set map[string]bool) {
-	for _, folder := range p.folders {
+// Detach sets Generated, so that reports need no source. It also replaces each secret folder by the import path of its package.
+func (p *Program) Detach(isSecret func(folder string) bool) {
+	p.Generated = map[string]bool{}
+	for pkg, folder := range p.folders {
+		if isSecret(folder) {
+			p.folders[pkg] = pkg
+		}
 		files, _ := os.ReadDir(folder) // the compiler has just read it
 		for _, f := range files {
-			if name := filepath.Join(folder, f.Name()); path.Ext(name) == ".go" && isGenerated(name) {
-				set[name] = true
+			if path.Ext(f.Name()) == ".go" && isGenerated(filepath.Join(folder, f.Name())) {
+				p.Generated[filepath.Join(p.folders[pkg], f.Name())] = true
 			}
 		}
 	}

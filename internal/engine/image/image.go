@@ -30,6 +30,7 @@ var le = binary.LittleEndian
 type Image struct {
 	Archive *os.File
 	Nodes   map[string]*Node // by their paths
+	list    []*Node          // in the order of the archive
 }
 
 // Node is a file, a folder or a symbolic link.
@@ -63,7 +64,7 @@ func Open(name string) (*Image, error) {
 		archive.Close()
 		return nil, fmt.Errorf("%s is corrupted (%w): delete it", name, err)
 	}
-	m := &Image{Archive: archive, Nodes: make(map[string]*Node, len(nodes))}
+	m := &Image{Archive: archive, Nodes: make(map[string]*Node, len(nodes)), list: nodes}
 	for _, n := range nodes {
 		if parent := m.Nodes[path.Dir(n.Path)]; parent != nil {
 			parent.Children = append(parent.Children, n)

@@ -13,7 +13,7 @@ import (
 
 // WriteArchive writes the files. patch may change the content of each.
 func (c *Collection) WriteArchive(w io.Writer, patch func(content []byte) error) error {
-	var nodes []Node
+	var nodes []*Node
 	var offset int64
 	var zeros [pageSize]byte
 	for _, f := range c.Files() {
@@ -35,11 +35,16 @@ func (c *Collection) WriteArchive(w io.Writer, patch func(content []byte) error)
 				offset += int64(len(part))
 			}
 		}
-		nodes = append(nodes, n)
+		nodes = append(nodes, &n)
 	}
-	list, _ := json.Marshal(nodes) // the type allows no error
-	_, err := w.Write(le.AppendUint64(list, uint64(offset)))
+	_, err := w.Write(listOf(nodes, offset))
 	return err
+}
+
+// listOf returns the end of an archive, which begins at an offset.
+func listOf(nodes []*Node, offset int64) []byte {
+	list, _ := json.Marshal(nodes) // the type allows no error
+	return le.AppendUint64(list, uint64(offset))
 }
 
 // redatePythonCache replaces the time of the source in a .pyc file (PEP 552). A valid cache stays valid, so that a

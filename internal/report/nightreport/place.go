@@ -16,6 +16,8 @@ type Place struct {
 	Store string // the folder of the store, as commands name it
 	Files fs.FS  // its content. Links in it must not lead outside, as in os.Root.
 	From  string // the folder of the report, where its links start
+	// Linked returns the file to which a link from that folder leads in place of one of the store. It may be nil.
+	Linked func(from, file string) string
 	// Call begins each command to paste. A report does not print the command lines that a store has,
 	// because they could start any program.
 	Call string
@@ -43,7 +45,11 @@ func (p Place) locate(name string) (file, link string) {
 	if strings.HasPrefix(file, "-") {
 		file = "." + string(filepath.Separator) + file // not a flag
 	}
-	return file, relativeLink(p.From, file)
+	linked := file
+	if p.Linked != nil {
+		linked = p.Linked(p.From, file)
+	}
+	return file, relativeLink(p.From, linked)
 }
 
 // relativeLink returns the URL of a file for a page in a folder. It returns "" if no relative path

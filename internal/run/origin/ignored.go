@@ -36,21 +36,25 @@ func (i *Ignored) LeavesOut(project, name string) bool {
 // LeftOut returns the ignored files and folders that LeavesOut has met. It fails if git could not read a repository.
 func (i *Ignored) LeftOut() ([]string, error) { return slices.Sorted(maps.Keys(i.found)), i.err }
 
+// Excepts reports whether Except has a file, or the target of that file if it is a link.
+func (i *Ignored) Excepts(name string) bool {
+	return slices.ContainsFunc(i.Except, func(kept string) bool {
+		return isWithin(name, kept) || isWithin(withoutLinks(name), withoutLinks(kept))
+	})
+}
+
 // match returns the ignored path that has the file, or "".
 func (i *Ignored) match(project, name string) string {
 	if i.listed == nil {
 		i.listed, i.paths, i.found = map[string]bool{}, map[string]bool{}, map[string]bool{}
 	}
-	target := withoutLinks(name)
-	for _, kept := range i.Except {
-		if isWithin(name, kept) || isWithin(target, withoutLinks(kept)) {
-			return ""
-		}
+	if i.Excepts(name) {
+		return ""
 	}
 	if match := i.above(project, name); match != "" {
 		return match
 	}
-	return i.above(withoutLinks(project), target)
+	return i.above(withoutLinks(project), withoutLinks(name))
 }
 
 // above walks up to the repository of the project. One further up does not count: that of a home folder may ignore all projects.

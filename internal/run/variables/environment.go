@@ -35,6 +35,9 @@ var public = strings.Fields(`
 	CI_JOB_NAME_SLUG CI_JOB_STAGE CI_PIPELINE_ID CI_PROJECT_NAME CI_PROJECT_PATH CI_PROJECT_TITLE CI_SERVER_HOST CI_SERVER_URL
 	SLURM_JOB_ID SLURM_JOB_NAME KUBERNETES_SERVICE_HOST SIMRUN_NIGHT SIMRUN_DATA SIMRUN_WORK`)
 
+// OwnFolder is the default folder for results. Its name is raftsim's own word, whichever variable holds it.
+const OwnFolder = "simrun-out"
+
 // ReadEnvironment returns that of the process.
 func ReadEnvironment() (env Environment) {
 	here, _ := os.Getwd() // without it, no folder is public
@@ -45,7 +48,7 @@ func ReadEnvironment() (env Environment) {
 		}
 		isAbove := strings.HasPrefix(here+separator, filepath.Clean(value)+separator)
 		isListed := slices.ContainsFunc(public, func(name string) bool { return os.Getenv(name) == value })
-		env = append(env, variable{name: name, value: value, isPublic: isAbove || isListed})
+		env = append(env, variable{name: name, value: value, isPublic: isAbove || isListed || filepath.Clean(value) == OwnFolder})
 	}
 	slices.SortFunc(env, func(a, b variable) int { return cmp.Or(len(b.value)-len(a.value), strings.Compare(a.name, b.name)) })
 	return env

@@ -82,6 +82,14 @@ func (p *Paths) Add(path string) string {
 	return path
 }
 
+// Follow is Add for a path that a file has stored. Only its placeholders count.
+func (p *Paths) Follow(path string) string {
+	if ExpandPath(path) == path {
+		return path
+	}
+	return p.Add(path)
+}
+
 // placesIn returns the places of a value in a path, and in the relative forms of that path.
 func placesIn(path string, v variable) (all []place) {
 	value := v.value
@@ -126,13 +134,28 @@ func appendEscaped(all []place, p place) []place {
 
 // Path returns a path, or its end, without the values.
 func (p *Paths) Path(path string) string {
+	return p.variables().replace(p.Text(path), func(v variable, _ string) string { return "${" + v.name + "}" })
+}
+
+// Names returns the variables whose values a path has.
+func (p *Paths) Names(path string) []string { return p.variables().Carried(path) }
+
+// Checksums is [Environment.Checksums] for these variables.
+func (p *Paths) Checksums(name string) string { return p.variables().Checksums(name) }
+
+// HasValue reports whether Path changes a path.
+func (p *Paths) HasValue(path string) bool { return p.Path(path) != path }
+
+// IsEmpty reports whether no path has carried a variable.
+func (p *Paths) IsEmpty() bool { return p.variables() == nil }
+
+func (p *Paths) variables() Environment {
 	if p == nil {
-		return path
+		return nil
 	}
-	path = p.Text(path)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.carried.replace(path, func(v variable, _ string) string { return "${" + v.name + "}" })
+	return p.carried
 }
 
 // Text returns a text without the values in its paths.

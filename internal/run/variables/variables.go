@@ -6,7 +6,8 @@
 //   - [Expand] puts them back for a program that starts.
 //   - A [Mask] takes them out of what that program writes, before a check shortens it or names a finding by it.
 //
-// Only the paths that raftsim opens keep their values, and [Paths] covers the texts that show them.
+// Only the paths that raftsim opens keep their values, and [Paths] covers the texts that show them. A path that another program
+// must open needs more than a placeholder: see [Paths.StandIns] for bundles, and package console for JSON and links.
 //
 // Only a flag or a placeholder makes a variable count. So no other variable changes a run, and a seed file means the same in each shell.
 // docs/reference/variables.md has the rules for users.

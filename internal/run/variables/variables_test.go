@@ -205,3 +205,34 @@ func TestCopyOfADiskLacksAValueInTwoBlocks(t *testing.T) {
 		t.Errorf("%q, %v", got, err)
 	}
 }
+
+func TestAStandInHidesAWordThatTheSourceLacks(t *testing.T) {
+	isInSource := func(word string) bool { return word == "testdata" || word == "app" }
+	for _, c := range []struct{ value, name, want string }{
+		{value: "customers", name: "/src/a-customers/1", want: "/src/a-#/1"},
+		{value: "./testdata/made-up.json", name: "/src/testdata/made-up.json", want: "/src/testdata/#.json"},
+		{value: "made.up-at-the-end", name: "/src/made.up-at-the-end", want: "/src/#"},
+		{value: "/opt/made-up/app/", name: "/opt/made-up/app/server", want: "/opt/#/app/server"},
+		{value: "testdata/app", name: "/src/testdata/app/1", want: "/src/testdata/app/1"},
+		{value: "results/app", name: "/src/results/1", want: "/src/results/1"},
+	} {
+		t.Setenv("DATA", c.value)
+		var paths Paths
+		paths.Add(c.value)
+		got := paths.StandIns([]string{c.name}, isInSource).Replace(c.name)
+		if regexp.MustCompile(`[0-9a-f]{12}`).ReplaceAllString(got, "#") != c.want || RealNames([]string{"DATA"}).Replace(got) != c.name {
+			t.Errorf("with %s, %s becomes %s", c.value, c.name, got)
+		}
+	}
+}
+
+func TestAStoredPathAndTheOwnFolderCarryNothing(t *testing.T) {
+	t.Setenv("APP", "kvserver")
+	t.Setenv("OUT", "./"+OwnFolder)
+	var paths Paths
+	paths.Add("./" + OwnFolder)
+	paths.Follow("kvserver/cluster.toml")
+	if !paths.IsEmpty() || !paths.HasValue(paths.Follow("${APP}/cluster.toml")) {
+		t.Error(paths.carried)
+	}
+}

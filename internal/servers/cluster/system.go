@@ -42,7 +42,7 @@ type System struct {
 
 // NewSystem returns the system that runs some programs. It needs them compiled only for its runs.
 func NewSystem(p *programs.Set) *System {
-	s := &System{Set: p, mask: variables.NewMask(p.Variables())}
+	s := &System{Set: p, mask: variables.NewMask(p.Masked())}
 	for _, r := range p.File.Roles { // these texts must match lines that are masked
 		for _, parts := range [][]string{r.MayExit.Parts, r.MayRecover.Parts} {
 			for i, part := range parts {

@@ -55,7 +55,7 @@ func readBinary(t table, s *build.Source) {
 			k.fail(t, "is for a program in Go, and not for a binary: delete one of the two keys")
 		}
 	}
-	*s = build.Source{Dir: s.Dir, Binary: s.Binary, Image: s.Image, Include: s.Include, LibraryPath: s.LibraryPath, IdleFork: s.IdleFork}
+	*s = build.Source{Dir: s.Dir, DirName: s.DirName, Binary: s.Binary, Image: s.Image, Include: s.Include, LibraryPath: s.LibraryPath, IdleFork: s.IdleFork}
 	if folders, ok := keyEnv.read(t).values["LD_LIBRARY_PATH"].(string); ok {
 		s.LibraryPath = folders
 	}
@@ -71,4 +71,17 @@ func (f *File) readBinaryOfStep(t table, s *Step) *build.Source {
 	source := f.RoleOf(first, most).Builds[0]
 	readBinary(t, &source)
 	return &source
+}
+
+// Binaries returns the sources of the tables and steps that have the key binary.
+func (f *File) Binaries() (all []build.Source) {
+	for _, role := range f.Roles {
+		all = append(all, role.Builds...)
+	}
+	for _, step := range f.Steps {
+		if step.Binary != nil {
+			all = append(all, *step.Binary)
+		}
+	}
+	return slices.DeleteFunc(all, func(s build.Source) bool { return s.Binary == "" })
 }

@@ -261,7 +261,7 @@ func (f *File) chooseBuild(flag, value string) error {
 		case source.Binary != "":
 			return fmt.Errorf("%s:%d: raftsim does not build a binary: name the other one with the key binary or upgrade", f.Path, r.Line)
 		case flag == FlagCheckout && own:
-			source.Dir = value
+			source.Dir, source.DirName = value, FlagCheckout
 		case flag == FlagCheckout:
 			source.Checkout = value
 		case own:

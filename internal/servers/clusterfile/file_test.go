@@ -48,7 +48,7 @@ func mustParse(t *testing.T, text string) *File {
 
 func TestVersion1(t *testing.T) {
 	f := mustParse(t, sample(t))
-	db := build.Source{Dir: "db", Package: "example.com/db/cmd/db", Version: "v1.2.3", Tags: []string{"small"}}
+	db := build.Source{Dir: "db", DirName: "db", Package: "example.com/db/cmd/db", Version: "v1.2.3", Tags: []string{"small"}}
 	newer := db
 	newer.Version = "v1.3.0"
 	first, joiner := f.Servers[0], f.Servers[2]

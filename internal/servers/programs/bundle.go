@@ -3,17 +3,22 @@ package programs
 // A system gets all that needs the go command from a supplier. A bundle has the results of one, by their sources.
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"raftsim/internal/bundle"
 	"raftsim/internal/engine/build"
+	"raftsim/internal/engine/image"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/engine/program"
+	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
 )
@@ -26,16 +31,10 @@ type supplier interface {
 	types(ctx context.Context, client int, w grpcclient.Wanted, server build.Source) ([]byte, error)
 }
 
-func (s *Set) supplies() supplier { return cmp.Or[supplier](s.supplier, compiler{}) }
+func (s *Set) supplies() supplier { return cmp.Or[supplier](s.supplier, compiler{paths: s.File.Paths}) }
 
 // compiler is the supplier that runs the go command.
-type compiler struct{}
-
-func (compiler) module(c *clusterfile.RequestClient) (string, error) { return moduleOf(c) }
-
-func (compiler) program(ctx context.Context, _ string, source build.Source) (*native.Binary, error) {
-	return buildAndOpen(ctx, source)
-}
+type compiler struct{ paths *variables.Paths }
 
 func (compiler) types(ctx context.Context, _ int, w grpcclient.Wanted, server build.Source) ([]byte, error) {
 	return grpcclient.Describe(ctx, w, server)
@@ -43,8 +42,8 @@ func (compiler) types(ctx context.Context, _ int, w grpcclient.Wanted, server bu
 
 // Packed describes a cluster in a bundle.
 type Packed struct {
-	Path          string // of the file on the machine of the build; the folders of the sources begin with it
-	ShownPath     string `json:",omitempty"` // Path for reports, if it has the value of a variable
+	Path          string // of the file on the machine of the build, with placeholders
+	Selected      string `json:",omitempty"` // see Set.AddPlace
 	PathFlag      []string
 	Text          bundle.Hash
 	Flags         []string // see Set.Flags
@@ -55,11 +54,12 @@ type Packed struct {
 	Generated     map[string]bool           // see coverage.Program
 }
 
-// keyOf has each field of a source, so that no flag can get the build of another.
+// keyOf has each field of a source, so that no flag can get the build of another. But folders depend on the machine and its
+// variables. So DirName stands for Dir, and Use compares the checkout.
 func keyOf(s build.Source) string {
-	s.Progress, s.Dir = nil, filepath.Clean(s.Dir)
+	s.Progress, s.Dir = nil, ""
 	if s.Checkout != "" {
-		s.Checkout = filepath.Clean(s.Checkout)
+		s.Checkout = clusterfile.FlagCheckout
 	}
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%#v", s)))
 }
@@ -68,17 +68,14 @@ func keyOfTypes(client int, server build.Source) string {
 	return fmt.Sprint(client, " ", keyOf(server))
 }
 
-// moduleName stands for the folder of a client's module, which is in the cache of one machine.
-func moduleName(c *clusterfile.RequestClient) string {
-	return fmt.Sprint("\x00requests, gRPC ", c.GRPC)
-}
-
 // packer is a compiler that adds its results to a bundle.
 type packer struct {
+	compiler
 	Packed
-	writer  *bundle.Writer
-	added   map[string]bool   // the systems, by the keys of their sources
-	modules map[string]string // moduleName, by folder
+	set    *Set   // of the command
+	text   []byte // of its file
+	writer *bundle.Writer
+	added  map[string]bool // the systems, by the keys of their sources
 }
 
 // Pack compiles the system into a bundle. A system with the race detector or with coverage also gets the builds without them.
@@ -88,14 +85,11 @@ func (s *Set) Pack(ctx context.Context, w *bundle.Writer) error {
 		return err
 	}
 	first := s.File.UnderTest()[0].Builds[0]
-	p := &packer{writer: w, added: map[string]bool{}, modules: map[string]string{}, Packed: Packed{
-		Path: s.File.Path, PathFlag: s.pathFlag, Text: w.Add(s.File.Name(), text),
+	p := &packer{compiler: compiler{paths: w.Paths}, set: s, text: text, writer: w, added: map[string]bool{}, Packed: Packed{
+		Path: w.Paths.Path(s.File.Path), Selected: s.selected, PathFlag: s.pathFlag, Text: w.Add(s.File.Name(), text),
 		Race: first.Race, Cover: first.Cover, CoverPackages: first.CoverPackages,
 		Programs: map[string]bundle.Program{}, Types: map[string]bundle.Hash{}, Generated: map[string]bool{},
 	}}
-	if shown := s.File.Paths.Path(p.Path); shown != p.Path {
-		p.ShownPath = shown
-	}
 	if err := p.add(ctx, s); err != nil {
 		return err
 	}
@@ -105,7 +99,7 @@ func (s *Set) Pack(ctx context.Context, w *bundle.Writer) error {
 	_, p.Flags = TakeFlag(s.Flags(), clusterfile.FlagRace) // Compile has settled their versions
 	for _, flags := range [][]string{p.Flags, s.Flags()} {
 		for _, covers := range []bool{false, p.Cover} {
-			other, err := Open(p.Path, flags)
+			other, err := Open(s.File.Path, flags)
 			if err != nil {
 				return err
 			}
@@ -153,7 +147,7 @@ func (p *packer) addFirstCovered(ctx context.Context, s *Set) error {
 	if !s.CoversUpgrade() {
 		return nil
 	}
-	other, err := Open(p.Path, s.Flags())
+	other, err := Open(s.File.Path, s.Flags())
 	if err != nil {
 		return err
 	}
@@ -162,18 +156,12 @@ func (p *packer) addFirstCovered(ctx context.Context, s *Set) error {
 	return p.compile(ctx, other)
 }
 
-func (p *packer) module(c *clusterfile.RequestClient) (string, error) {
-	folder, err := moduleOf(c)
-	p.modules[folder] = moduleName(c)
-	return folder, err
-}
-
 func (p *packer) program(ctx context.Context, name string, source build.Source) (*native.Binary, error) {
 	withoutIgnored := source
 	if source.Binary != "" {
 		withoutIgnored.Omits = p.omits
 	}
-	b, err := buildAndOpen(ctx, withoutIgnored)
+	b, err := p.compiler.program(ctx, name, withoutIgnored)
 	if err != nil {
 		return nil, err
 	}
@@ -183,16 +171,44 @@ func (p *packer) program(ctx context.Context, name string, source build.Source) 
 	}
 	if source.Cover {
 		name += " --cover"
-		b.Coverage.FindGenerated(p.Generated)
+		maps.Copy(p.Generated, b.Coverage.Generated)
 	}
-	packed := p.writer.AddProgram(name, b.Executable)
-	source.Dir = cmp.Or(p.modules[source.Dir], source.Dir)
+	packed, err := p.addProgram(name, b.Executable)
+	if err != nil {
+		return nil, err
+	}
 	p.Programs[keyOf(source)] = packed
 	if !b.TwoGodebugs { // the other variant has the same program
 		source.OuterGodebug = !source.OuterGodebug
 		p.Programs[keyOf(source)] = packed
 	}
 	return b, nil
+}
+
+// addProgram gives the files of a binary names without the values of variables.
+func (p *packer) addProgram(name string, e program.Executable) (bundle.Program, error) {
+	if e.Image == "" || p.paths.IsEmpty() {
+		return p.writer.AddProgram(name, e), nil
+	}
+	var standIns *strings.Replacer
+	renamed, err := image.Rename(e.Image, func(names []string, contents []byte) *strings.Replacer {
+		standIns = p.paths.StandIns(names, func(word string) bool {
+			return bytes.Contains(p.text, []byte(word)) || bytes.Contains(contents, []byte(word))
+		})
+		return standIns
+	})
+	if renamed == nil {
+		return p.writer.AddProgram(name, e), err
+	}
+	for _, variable := range p.set.Variables() {
+		if value := variables.Value(variable); standIns.Replace(value) != value {
+			return bundle.Program{}, fmt.Errorf("the programs get the variable %q, so the bundle must keep its value in the name of a file: rename that file", variable)
+		}
+	}
+	e.Binary, e.Image, e.Hash = standIns.Replace(e.Binary), "", fmt.Sprintf("%x", sha256.Sum256([]byte(e.Hash+" renamed")))
+	packed := p.writer.AddProgram(name, e)
+	packed.Image = p.writer.Add("files of "+e.Binary, renamed)
+	return packed, nil
 }
 
 // omits leaves out the ignored files of an included folder. If git ignores that whole folder, cluster.toml has named its files.
@@ -219,19 +235,30 @@ func ReadBundle(b *bundle.Bundle) (*Bundled, error) {
 	return c, b.ReadJSON(b.Servers, &c.Packed)
 }
 
-// LoadFile returns the cluster.toml of the bundle.
-func (b *Bundled) LoadFile() (*clusterfile.File, error) {
+// LoadFile returns the cluster.toml of the bundle, and adds its path to paths.
+func (b *Bundled) LoadFile(paths *variables.Paths) (*clusterfile.File, error) {
 	text, err := os.ReadFile(b.bundle.Path(b.Text))
 	if err != nil {
 		return nil, err
 	}
-	return clusterfile.ParseWithoutSource(b.Path, text, Faults())
+	return clusterfile.ParseWithoutSource(paths.Follow(b.Path), text, Faults())
 }
 
 // Use makes Compile take the programs from a bundle. Seed files then name the cluster.toml of its source.
-func (s *Set) Use(b *Bundled) { s.supplier, s.pathFlag = b, b.PathFlag }
+// It refuses another checkout than that of the build.
+func (s *Set) Use(b *Bundled) error {
+	s.supplier, s.pathFlag, s.selected = b, b.PathFlag, b.Selected
+	_, flags := TakeFlag(b.Flags, FlagServerArg)
+	own, err := s.File.ParseChoices(flags)
+	given, built := s.File.Choices[clusterfile.FlagCheckout], own[clusterfile.FlagCheckout]
+	isBuilt := built != "" && filepath.Clean(given) == filepath.Clean(built)
+	if given != "" && given != clusterfile.AsInFile && !isBuilt {
+		return bundle.Lacks(clusterfile.FlagCheckout + " " + given)
+	}
+	return err
+}
 
-func (*Bundled) module(c *clusterfile.RequestClient) (string, error) { return moduleName(c), nil }
+func (*Bundled) module(*clusterfile.RequestClient) (string, error) { return "", nil }
 
 func (b *Bundled) program(_ context.Context, _ string, source build.Source) (*native.Binary, error) {
 	packed, ok := b.Programs[keyOf(source)]

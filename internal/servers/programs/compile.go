@@ -47,8 +47,14 @@ func (s *Set) describeTypes(ctx context.Context) error {
 	return nil
 }
 
-// moduleOf writes the module of a client, and returns its folder.
-func moduleOf(c *clusterfile.RequestClient) (string, error) {
+// setModule gives the source of a client for requests its folder.
+func (s *Set) setModule(source *build.Source, c *clusterfile.RequestClient) (err error) {
+	source.DirName = fmt.Sprint("\x00requests, gRPC ", c.GRPC)
+	source.Dir, err = s.supplies().module(c)
+	return err
+}
+
+func (compiler) module(c *clusterfile.RequestClient) (string, error) {
 	if c.GRPC {
 		return build.WriteModule(grpcclient.Source())
 	}
@@ -62,7 +68,7 @@ func (s *Set) compileSteps(ctx context.Context) (map[*clusterfile.Step]*native.B
 		source := build.Source{Env: build.OwnEnv()}
 		switch most := slices.Max(f.ServerCounts()); {
 		case step.Client != nil:
-			source.Dir, err = s.supplies().module(step.Client)
+			err = s.setModule(&source, step.Client)
 		case step.Binary != nil:
 			source = *step.Binary
 		case step.Package == "":
@@ -104,12 +110,16 @@ func (s *Set) hashCommands(hash io.Writer) {
 	}
 }
 
-func buildAndOpen(ctx context.Context, source build.Source) (*native.Binary, error) {
+func (c compiler) program(ctx context.Context, _ string, source build.Source) (*native.Binary, error) {
 	executable, err := build.Program(ctx, source)
 	if err != nil {
 		return nil, err
 	}
-	return native.Open(executable)
+	b, err := native.Open(executable)
+	if err == nil && source.Cover {
+		b.Coverage.Detach(c.paths.HasValue)
+	}
+	return b, err
 }
 
 // compileBulk builds the program that stands for all further bulk clients with requests.

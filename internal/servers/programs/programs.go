@@ -30,6 +30,7 @@ type Set struct {
 
 	supplier     supplier                               // nil without a bundle
 	pathFlag     []string                               // see RememberPath
+	selected     string                                 // the subject that a variable has selected, or ""
 	binaries     map[*clusterfile.Role][]*native.Binary // nil before Compile
 	uncovered    map[*native.Binary]string              // see hashUncovered
 	bulkBinary   *native.Binary                         // nil if each bulk client is a process
@@ -89,8 +90,7 @@ func (s *Set) compilePrograms(ctx context.Context) error {
 	clients := slices.IndexFunc(f.Roles, func(r *clusterfile.Role) bool { return r == f.Clients[0] })
 	for _, r := range slices.Concat(f.Roles[clients:], f.Roles[:clients]) {
 		if r.Requests != nil {
-			var err error
-			if r.Builds[0].Dir, err = s.supplies().module(r.Requests); err != nil {
+			if err := s.setModule(&r.Builds[0], r.Requests); err != nil {
 				return err
 			}
 		}

@@ -1,11 +1,14 @@
 package programs
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/run/variables"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
@@ -27,11 +30,12 @@ func Faults() clusterfile.Faults {
 
 // Open returns the system of a file with flags in the form of [Set.Flags].
 func Open(path string, flags []string) (*Set, error) {
-	file, err := LoadFile(path)
+	paths := new(variables.Paths)
+	file, err := LoadFile(paths.Follow(path))
 	if err != nil {
 		return nil, err
 	}
-	file.Paths = new(variables.Paths)
+	file.Paths = paths
 	serverArgs, flags := TakeFlag(flags, FlagServerArg)
 	choices, err := file.ParseChoices(flags)
 	if err != nil {
@@ -55,6 +59,20 @@ func (s *Set) Flags() []string {
 // Variables returns the variables of the user that the file and its flags give to the programs.
 func (s *Set) Variables() []string {
 	return append(s.File.Variables(), variables.Names(s.ServerArgs...)...)
+}
+
+// Masked returns Variables, and those of the paths that a binary sees: a file outside its folder keeps its absolute path.
+func (s *Set) Masked() []string {
+	names := s.Variables()
+	for _, source := range s.File.Binaries() {
+		for _, name := range append([]string{source.Binary}, source.Include...) {
+			if !filepath.IsLocal(name) && !filepath.IsAbs(name) {
+				whole, _ := filepath.Abs(filepath.Join(source.Dir, name)) // the build reports an error
+				names = append(names, s.File.Paths.Names(whole)...)
+			}
+		}
+	}
+	return names
 }
 
 // Remembered returns all flags that a seed file has.
@@ -104,6 +122,31 @@ func (s *Set) RememberPath(path string) {
 	if path != clusterfile.FileName {
 		s.pathFlag = []string{FlagLine(FlagCluster, filepath.ToSlash(s.File.Paths.Path(path)))}
 	}
+	if s.File.Paths.HasValue(s.File.Path) {
+		s.selected = subjectAt(path)
+	}
+}
+
+// AddPlace makes the path a part of the subject if a variable has selected it. With another value, the same command tests
+// another cluster, which may have the same module. Any end of the path fits, because a command can run in another folder.
+func (s *Set) AddPlace(t *evidence.Tested) {
+	if s.selected != "" {
+		t.AddSubject(s.selected)
+	}
+	path, paths := s.File.Path, s.File.Paths
+	if b, isBundled := s.supplier.(*Bundled); isBundled {
+		path = b.Path // the variables of this machine have not selected it
+	}
+	end, _ := filepath.Abs(path) // without a working directory, nothing fits
+	mayLackValue := !paths.HasValue(path)
+	for end != "" && (mayLackValue || paths.HasValue(end)) {
+		t.FitSubject(subjectAt(end))
+		_, end, _ = strings.Cut(end, string(filepath.Separator))
+	}
+}
+
+func subjectAt(path string) string {
+	return fmt.Sprintf("at the path that a variable has selected (%.6x)", sha256.Sum256([]byte(path)))
 }
 
 // FlagLine returns FLAG=VALUE. It quotes a value as Go does, if a line of a seed file cannot keep it.

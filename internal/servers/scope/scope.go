@@ -32,6 +32,7 @@ func Of(s *programs.Set, identity string) *evidence.Tested {
 	f := s.File
 	t := f.Plan.Tested()
 	addSearch(f, t)
+	s.AddPlace(t)
 	t.AddPromise(evidence.Rules{"LIVE/", "SMS/servers-disagree"}, "faults.recovery", -int64(f.Recovery))
 	t.AddPromise(evidence.Rules{"BOUND/"}, "faults.work", -int64(f.Work))
 	t.AddPromise(evidence.Rules{"CRASH/" + exits.RuleRace}, clusterfile.FlagRace, levelOf(f.Choices[clusterfile.FlagRace] == "true"))
