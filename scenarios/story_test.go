@@ -207,8 +207,8 @@ func TestReadsAreTold(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		`get-leader k\d from c\d; asks n\d for a read index`, `believes that it still leads, after a message from n\d; gives n\d the read index \d+/t1`,
-		`receives the read index from n\d; answers c\d#\d+`, `believes that it still leads, after a message from n\d; answers`,
+		`get-leader k\d from c\d; asks n\d for a read index`, `takes a read index as the leader; gives n\d the read index \d+/t1`,
+		`receives the read index from n\d; answers c\d#\d+`, `takes a read index as the leader; answers`,
 		`get-lease k\d from c\d; relies on its lease; answers`, `get-stale k\d from c\d; answers c\d#\d+`,
 		`get-sequential k\d from c(\d); answers c\d#\d+`,
 	} {

@@ -13,7 +13,6 @@ func (s *Story) MessageSent(n *Server, m *raft.Message) {
 	if s == nil {
 		return
 	}
-	s.answered = true
 	to, peer := s.receiverText(n, m.To), sim.ProcID(m.To)
 	switch m.Type {
 	case raft.MsgApp:
@@ -72,39 +71,10 @@ func (s *Story) voteAnswered(n *Server, m *raft.Message, to string) {
 	case !m.Reject:
 		s.addClause(n.Proc, aboutVote(kind.Voted, m.To, m.Term).milestone(), "votes for %s in term %d", to, m.Term)
 	case pre:
-		s.addClause(n.Proc, aboutVote(kind.RefusedVote, m.To, m.Term).milestone(), "refuses %s a pre-vote%s", to, s.refusals[voteQuestion{n.Proc, m.To, pre}])
+		s.addClause(n.Proc, aboutVote(kind.RefusedVote, m.To, m.Term).milestone(), "refuses %s a pre-vote", to)
 	default:
-		s.addClause(n.Proc, aboutVote(kind.RefusedVote, m.To, m.Term).milestone(), "refuses %s a vote%s", to, s.refusals[voteQuestion{n.Proc, m.To, pre}])
+		s.addClause(n.Proc, aboutVote(kind.RefusedVote, m.To, m.Term).milestone(), "refuses %s a vote", to)
 	}
-}
-
-// voteQuestion is a request for a vote or pre-vote, with its sender and receiver.
-type voteQuestion struct {
-	voter     sim.ProcID
-	candidate uint64
-	pre       bool
-}
-
-// refusalReason says what speaks against the vote that m asks for, or returns "". It uses only the request and
-// what the server knows before it handles the request.
-func refusalReason(id uint64, st *raft.Status, m *raft.Message) string {
-	sameTerm := m.Term == st.Term
-	switch {
-	case m.Term < st.Term:
-		return fmt.Sprintf(": it is already in term %d", st.Term)
-	case sameTerm && st.Vote == id:
-		return fmt.Sprintf(": it has voted for itself in term %d", st.Term)
-	case sameTerm && st.Vote != raft.None && st.Vote != m.From:
-		return fmt.Sprintf(": it has voted for n%d in term %d", st.Vote, st.Term)
-	case m.LogTerm < st.LastTerm || m.LogTerm == st.LastTerm && m.Index < st.LastIndex:
-		return fmt.Sprintf(": the log of n%d is older, it ends at %s and not at %s", m.From,
-			entryName(m.Index, m.LogTerm), entryName(st.LastIndex, st.LastTerm))
-	case st.Role == raft.StateLeader && (sameTerm || m.Type == raft.MsgPreVote):
-		return fmt.Sprintf(", while it leads term %d", st.Term)
-	case sameTerm && st.Vote != m.From && st.Lead != raft.None:
-		return fmt.Sprintf(", while it follows n%d in term %d", st.Lead, st.Term)
-	}
-	return ""
 }
 
 func entryName(index, term uint64) string {
@@ -127,39 +97,14 @@ func (s *Story) receiverText(n *Server, to uint64) string {
 	return fmt.Sprintf("n%d", to)
 }
 
-// MessageArrived is called before a server handles a message of another server, and MessageHandled
-// after it.
+// MessageArrived is called before a server handles a message of another server.
 func (s *Story) MessageArrived(n *Server, m *raft.Message) {
 	if s == nil {
 		return
 	}
 	s.receive(n, m)
-	s.answered = false
 	s.asked = turn{}
 	if m.Type == raft.MsgReadIndex {
 		s.asked = turn{s.run.Now(), n.Proc}
 	}
-	if m.Type == raft.MsgVote || m.Type == raft.MsgPreVote {
-		s.refusals[voteQuestion{n.Proc, m.From, m.Type == raft.MsgPreVote}] = refusalReason(n.ID, n.Status, m)
-	}
-}
-
-// MessageHandled is told whether a write of the server is in progress.
-func (s *Story) MessageHandled(n *Server, m *raft.Message, isWriting bool) {
-	if s == nil || !n.Host.Running() || n.Host.Dying() || s.answered {
-		return
-	}
-	vote, when := "vote", ""
-	switch {
-	case m.Type == raft.MsgPreVote && !isWriting: // otherwise the response may wait for the disk
-		vote = "pre-vote"
-	case m.Type != raft.MsgVote || m.Term <= n.Host.Status().Term:
-		return
-	}
-	if n.Status.Role == raft.StateLeader {
-		when = fmt.Sprintf(", while it leads term %d", n.Status.Term)
-	} else if s.hearsLeader(n) {
-		when = soonAfterLeader
-	}
-	s.addClause(n.Proc, aboutVote(kind.RefusedVote, m.From, m.Term).milestone(), "ignores n%d's request for a %s in term %d%s", m.From, vote, m.Term, when)
 }

@@ -3,7 +3,6 @@ package story
 import (
 	"fmt"
 
-	"raftsim/faults"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/stage"
 	"raftsim/raft"
@@ -56,17 +55,11 @@ func (s *Story) leadershipConfirmed(n *Server) {
 	s.startLine(n.Proc)
 	if !s.saidLeads {
 		s.saidLeads = true
-		confirmed := as(kind.ConfirmedRead, "term", n.Status.Term)
-		switch last := s.justReceived(n); {
-		case !s.justAsked(n) && last.from != 0:
-			s.addClause(n.Proc, confirmed, "believes that it still leads, after a message from n%d", last.from)
-		case !s.justAsked(n):
-			s.addClause(n.Proc, confirmed, "believes that it still leads")
-		case s.run.Voters() == faults.SideOf(n.Proc):
-			s.addClause(n.Proc, confirmed, "still leads: it is the only voter")
-		default: // no answer can have arrived since
-			s.addClause(n.Proc, confirmed, "assumes that it still leads, without waiting for other servers")
+		text := "takes a read index as the leader"
+		if s.justAsked(n) { // no answer can have arrived since
+			text += ", without waiting for other servers"
 		}
+		s.addClause(n.Proc, as(kind.ConfirmedRead, "term", n.Status.Term), "%s", text)
 	}
 }
 

@@ -120,14 +120,18 @@ func (s *Story) RoleChanged(n *Server, st *raft.Status) {
 	led := was.Role == raft.StateLeader
 	switch {
 	case led && st.Role != raft.StateLeader && st.Term == was.Term:
-		s.addClause(n.Proc, as(kind.SteppedDown, "term", st.Term).milestone(), "steps down%s", s.stepDownWords(n, st))
+		text := "steps down"
+		if st.Stalled {
+			text += ": it reports that its disk or its state machine hangs"
+		}
+		s.addClause(n.Proc, as(kind.SteppedDown, "term", st.Term).milestone(), "%s", text)
 		s.steppedDown = turn{s.run.Now(), n.Proc}
 		s.drawPending = true
 	case led && st.Term != was.Term:
-		s.addClause(n.Proc, as(kind.SteppedDown, "term", st.Term).milestone(), "steps down%s", s.termWords(n, st.Term))
+		s.addClause(n.Proc, as(kind.SteppedDown, "term", st.Term).milestone(), "steps down, and goes to term %d", st.Term)
 		s.drawPending = true
 	case was.Role == raft.StateCandidate && st.Role == raft.StateFollower && st.Term > was.Term:
-		s.addClause(n.Proc, as(kind.Followed, "term", st.Term).milestone(), "gives up its election%s", s.termWords(n, st.Term))
+		s.addClause(n.Proc, as(kind.Followed, "term", st.Term).milestone(), "gives up its election, and goes to term %d", st.Term)
 	case was.Role == raft.StateCandidate && st.Role == raft.StateFollower:
 		s.addClause(n.Proc, as(kind.Followed, "term", st.Term), "follows in term %d", st.Term)
 	case st.Term > was.Term+1 && was.Term > 0 && st.Role == raft.StateFollower:
@@ -136,10 +140,8 @@ func (s *Story) RoleChanged(n *Server, st *raft.Status) {
 		s.addClause(n.Proc, as(kind.EnteredTerm, "term", st.Term).routine(), "enters term %d", st.Term)
 	}
 	switch {
-	case st.Role == raft.StatePreCandidate && was.Role != raft.StatePreCandidate && s.hearsLeader(n):
-		s.addClause(n.Proc, as(kind.TimedOut, "term", st.Term).milestone(), "begins an election"+soonAfterLeader)
 	case st.Role == raft.StatePreCandidate && was.Role != raft.StatePreCandidate:
-		s.addClause(n.Proc, as(kind.TimedOut, "term", st.Term).milestone(), "hears from no leader")
+		s.addClause(n.Proc, as(kind.TimedOut, "term", st.Term).milestone(), "begins an election")
 	case st.Role == raft.StateCandidate && (was.Role != raft.StateCandidate || st.Term != was.Term):
 		s.addClause(n.Proc, as(kind.Stood, "term", st.Term).milestone(), "stands for election in term %d", st.Term)
 		s.received[n.ID-1].votes = nil

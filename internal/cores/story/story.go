@@ -71,9 +71,7 @@ type Story struct {
 	leaseRead     operation    // the lease read that the line says the server received
 	asked         turn         // in which a read was last requested, or a read index
 	steppedDown   turn         // in which a leader last stepped down within its term
-	answered      bool         // the server has answered the message that it is handling
 	choices       map[operation]string
-	refusals      map[voteQuestion]string // why the voter may refuse, in the words of its line
 }
 
 // turn is a process that handles something at a point in time.
@@ -93,7 +91,7 @@ func New(run Run, c Config) *Story {
 	events, _ := c.Narrator.(contract.EventNarrator)
 	s := &Story{
 		run: run, config: c, events: events, out: c.Narrator, logs: make([]shownLog, c.Slots), choices: make(map[operation]string),
-		refusals: make(map[voteQuestion]string), received: make([]received, c.Slots),
+		received: make([]received, c.Slots),
 	}
 	if c.Narrator == nil {
 		s.record, s.states = c.Events, make([]shownState, c.Slots)

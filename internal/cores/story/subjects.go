@@ -1,9 +1,6 @@
 package story
 
 import (
-	"time"
-
-	"raftsim/faults"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/disk"
 	"raftsim/raft"
@@ -22,7 +19,6 @@ type Config struct {
 	Vocabulary      *sim.Vocabulary
 	Application     workload.Application
 	ElectionPurpose sim.Purpose // of election timeouts, which a story does not mention
-	ElectionTimeout time.Duration
 	LeaseReads      bool
 }
 
@@ -31,7 +27,6 @@ type Run interface {
 	Now() sim.Time
 	Blocked(from, to sim.ProcID) bool
 	Effect(slot uint32) (sim.Disturbance, bool)
-	Voters() faults.Side
 }
 
 // Server is what a story sees of a server.
@@ -47,7 +42,6 @@ type Server struct {
 type Host interface {
 	Up() bool
 	Running() bool
-	Dying() bool
 	Paused() bool
 	Spare() bool
 	Restarted() bool

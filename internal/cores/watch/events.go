@@ -349,7 +349,6 @@ func (n *Server) MessageHandled(m *raft.Message) {
 		if m.Type == raft.MsgSnapResp && !m.Reject || n.watcher.situations.AppendAcknowledged(&n.Node, m) {
 			n.followerMoved()
 		}
-		n.watcher.Story.MessageHandled(&n.Told, m, len(n.Writes) > 0)
 	}
 }
 

@@ -34,10 +34,3 @@ func (n *Server) RecordState() {
 		n.watcher.Story.RecordState(&n.Told)
 	}
 }
-
-// RecordWaits writes into the record what the server waits for. Hosts call it at a standstill.
-func (n *Server) RecordWaits() {
-	if n != nil {
-		n.watcher.Story.RecordWaits(&n.Told, n.watcher.Checker.LedgerEnd())
-	}
-}

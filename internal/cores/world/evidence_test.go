@@ -113,12 +113,12 @@ func TestStandstillSaysWhoWaits(t *testing.T) {
 	contradicts(t, rec, "LIVE/no-progress", `(c\d+) completed`, `$1 invokes [^|]*$$`)
 	f, waiting, failed := findingOf(t, rec, "LIVE/no-progress"), map[string]bool{}, false
 	for _, e := range rec.Events {
-		if e.Kind == kind.Waits && e.Step == f.Step && (rec.Role(e.Proc) == "server" || e.Str("for") != "" && e.Int("number") > 0) {
+		if e.Kind == kind.Waits && e.Step == f.Step && e.Str("for") != "" {
 			waiting[e.Proc] = true
 		}
 		failed = failed || e.Kind == kind.Failed && e.Proc == "c1" && e.Int("number") == int64(f.Against.Operations[0].Seq)
 	}
-	if f.Property != checker.Liveness || !waiting["c1"] || !waiting["n1"] || !failed {
+	if f.Property != checker.Liveness || !waiting["c1"] || waiting["n1"] || !failed {
 		t.Errorf("%v: %v wait, and an attempt of the operation has failed: %v", f.Violation, waiting, failed)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"raftsim/sim"
 )
 
-// startRecord makes the run write states after each step, and who waits for whom at a violation of
+// startRecord makes the run write states after each step, and the open operations of clients at a violation of
 // liveness. A run with a Narrator writes no events of its own.
 func (w *World) startRecord() {
 	if w.events = nil; w.config.Events == nil || w.config.Narrator != nil {
@@ -45,8 +45,5 @@ func (n *node) recordState() {
 func (w *World) recordWaits() {
 	for _, cl := range w.clients[:w.config.Plan.Clients] {
 		cl.RecordWaits()
-	}
-	for _, n := range w.nodes[:w.slots()] {
-		n.watch.RecordWaits()
 	}
 }

@@ -55,14 +55,13 @@ func TestAStoryInventsNoReason(t *testing.T) {
 		"steps down": func(_ *raft.Raft, _ int64, m *raft.Message) bool {
 			return m.Type != raft.MsgAppResp && m.Type != raft.MsgHeartbeatResp
 		},
-		"ignores n1's request for a pre-vote in term 1": func(_ *raft.Raft, _ int64, m *raft.Message) bool { return m.Type != raft.MsgPreVote },
 		"refuses an append of n1": func(r *raft.Raft, _ int64, m *raft.Message) bool {
 			if m.Type == raft.MsgApp && m.Index == 3 && r.Status().ID == 2 {
 				m.Index, m.Entries = 1000, nil
 			}
 			return true
 		},
-		"begins an election, soon after a message from a leader": func(r *raft.Raft, _ int64, m *raft.Message) bool {
+		"begins an election": func(r *raft.Raft, _ int64, m *raft.Message) bool {
 			return r.Status().ID != 2 || r.Status().Lead == raft.None || m.From != 1
 		},
 	} {

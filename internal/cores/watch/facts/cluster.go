@@ -39,7 +39,7 @@ func (c *Cluster) Reset(run Run, given Config) {
 	c.resetChecker()
 	c.Story = story.New(run, story.Config{
 		Narrator: given.Narrator, Events: given.Events, Slots: given.Slots, Noisy: given.Noisy, Vocabulary: given.Vocabulary, Application: given.Application,
-		ElectionPurpose: given.ElectionPurpose, ElectionTimeout: given.Raft.ElectionTimeout, LeaseReads: given.Raft.LeaseReads,
+		ElectionPurpose: given.ElectionPurpose, LeaseReads: given.Raft.LeaseReads,
 	})
 }
 
