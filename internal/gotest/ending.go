@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"raftsim/internal/crash/dump"
@@ -143,7 +144,7 @@ func (j *judge) findOutlived() {
 	if crash := logs.Crash(strings.Join(j.tail, "\n")); crash != nil {
 		j.findBeside(crash)
 	}
-	j.tail, j.afterEnd = j.tail[:0], ""
+	j.tail, j.afterEnd, j.owners.crashed = j.tail[:0], "", ""
 }
 
 func panicOf(test string, crash *logs.Panic) failure {
@@ -193,13 +194,16 @@ func (j *judge) findExit(code int) {
 	}
 	f.text = f.mark + " after: " + cmp.Or(line, j.last.Text)
 	f.mark = joined(f.mark, logs.WordsOfLine(line))
+	if isLeftOver := j.owners.crashed != "" && !slices.Contains(j.running, j.owners.crashed); isLeftOver {
+		f.test, f.remark = j.blamed()
+	}
 	j.findEnd(f)
 }
 
 // findEnd adds a failure that has ended the program, and puts its test before its mark. If several tests run, a later start
-// repeats the failure in one of them, and that is not a second finding.
+// repeats the failure in one of them, and that is not a second finding. f has a test only if that one does not run any more.
 func (j *judge) findEnd(f failure) {
-	w, cause := j.world, f.mark
+	w, cause, owner := j.world, f.mark, f.test
 	f.test = j.current()
 	where := f.test
 	switch {
@@ -217,6 +221,9 @@ func (j *judge) findEnd(f failure) {
 		where = "outside the tests"
 	}
 	f.mark = joined(where, cause)
+	if owner != "" {
+		f.test, f.mark, f.olderMark = owner, joined(owner, cause), f.mark
+	}
 	j.find(f)
 }
 

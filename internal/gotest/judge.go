@@ -223,8 +223,9 @@ func (j *judge) endSilence() {
 type failure struct {
 	rule, test, text string
 	message          string // for people, if text lacks a part
-	remark           string // follows the message of a panic
+	remark           string // follows the message
 	mark             string // see marks.go
+	olderMark        string // see names.AddOlder; "" if it is the same
 	stacks           string // replace those in the log
 	isGrouped        bool   // they have the form of dump.GroupStacks
 	calls            string // for the fingerprint
@@ -280,7 +281,9 @@ func (j *judge) find(f failure) {
 	if f.rule == rulePanicked {
 		calls = dump.Calls(f.stacks)
 		f.message = strings.TrimSuffix(f.text+", in "+dump.LineOfPanic(f.stacks), ", in ")
-		f.message = strings.TrimSuffix(f.message+"; "+f.remark, "; ")
+	}
+	if f.remark != "" {
+		f.message = cmp.Or(f.message, f.text) + "; " + f.remark
 	}
 	if f.stacks != "" && !f.isGrouped {
 		if at := slices.IndexFunc(lines, panicstack.IsHead); at >= 0 {
@@ -293,7 +296,7 @@ func (j *judge) find(f failure) {
 	when := cmp.Or(f.began, j.world.now())
 	v.Step, v.At = when.step, when.at
 	v.Mark = j.wholeMark(f, f.mark)
-	names.AddOlder(&v, j.wholeMark(f, panicstack.OtherWording(f.mark)))
+	names.AddOlder(&v, j.wholeMark(f, cmp.Or(f.olderMark, panicstack.OtherWording(f.mark))))
 	v.Fingerprint.Calls = calls
 	v.Message = f.shown()
 	if f.order == nil {

@@ -1,12 +1,12 @@
 package gotest
 
-// A goroutine can crash long after its test has ended, or beside parallel tests. The runtime knows its owner: the test or
+// A goroutine can crash or exit long after its test has ended, or beside parallel tests. The runtime knows its owner: the test or
 // subtest from which it descends, through any go statements and timers.
 
 // owners has the owners in one start of the program.
 type owners struct {
 	tests   []string // by number, from 1
-	crashed string   // of the goroutine that has crashed last; "" if TestMain or an init function has started it
+	crashed string   // of the goroutine that has crashed or exited last; "" if TestMain or an init function has started it
 }
 
 // Owns implements native.Scheduler.
@@ -35,5 +35,5 @@ func (j *judge) blamed() (test, remark string) {
 	case current == "":
 		return owner, ""
 	}
-	return owner, "this test has started the goroutine, which crashes during " + current
+	return owner, "this test has started the goroutine, which fails during " + current
 }

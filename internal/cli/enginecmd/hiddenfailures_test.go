@@ -365,6 +365,12 @@ func TestKnownFailuresHideNoneBeside(t *testing.T) {
 	test(cli.ExitPass, "BareAlone", "one")
 	test(cli.ExitViolation, "BareAlone", "two")
 	test(cli.ExitViolation, "BareAlone", "one,two")
+
+	test(cli.ExitViolation, "Left", "exit", "TestLeftB of mine", "which fails during TestLeftC")
+	for _, blamed := range []string{"TestLeftB", "TestLeftC"} { // today's name, and the former one
+		writeKnown("finding = 'TEST/exited: " + blamed + ": exit code 1: known, in mine'")
+		test(cli.ExitInconclusive, "Left", "exit", "may hide their failures")
+	}
 }
 
 func TestOnlyATestThatPassesIsFixed(t *testing.T) {

@@ -23,7 +23,7 @@ const (
 	SimShows   = abi.SimBeginsTest + 1 + iota // the frames hold output; the third argument is its length
 	SimPanics                                 // a goroutine panics that does not run a test; with the result 1, the program goes on
 	SimOwns                                   // a test or subtest begins; the first word is the address of its name, the third argument its length, and the result its number
-	SimCrashes                                // a goroutine crashes; the third argument is the number of the test from which it descends, or 0
+	SimCrashes                                // a goroutine crashes or exits; the third argument is the number of the test from which it descends, or 0
 )
 
 // FailureLine is followed by the name of a test. It comes before the message with which that test fails.
