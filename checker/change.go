@@ -2,6 +2,8 @@ package checker
 
 import "fmt"
 
+const ruleTwoChanges = "two-changes-at-once"
+
 // suspect is a change of the configuration that a leader appended too early, as far as the judge
 // knows: entries that must be committed first were not committed. A commitment in the same step may
 // clear the leader.
@@ -59,7 +61,7 @@ func (c *Cluster) judgeSuspects() {
 			// committed (thesis §4.1). With two uncommitted changes, two majorities need not
 			// overlap.
 			c.reportAgainst(c.configurationOf(s.entry),
-				ConfigurationSafety, "two-changes-at-once", s.node, "leader of term %d appended the change %d; the previous change, %d, is not committed",
+				ConfigurationSafety, ruleTwoChanges, s.node, "leader of term %d appended the change %d; the previous change, %d, is not committed",
 				s.term, s.index, s.before)
 		}
 		if s.early {

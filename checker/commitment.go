@@ -60,8 +60,8 @@ func (c *Cluster) Committed(node, index uint64) {
 		// (Figure 3, §5.4.3).
 		mine, other := c.entries.nodes[c.entries.entryAt(&n.log, first)], &c.ledger[first]
 		c.reportAgainst(c.commitmentOf(first),
-			StateMachineSafety, "commit-differs", node, "index %d: commits an entry of term %d, chain %016x; n%d committed term %d, chain %016x, at step %d",
-			first, mine.term, mine.chain, other.node, c.entries.nodes[other.entry].term, c.entries.nodes[other.entry].chain, other.step)
+			StateMachineSafety, "commit-differs", node, "index %d: commits an entry of term %d, chain %016x; %s committed term %d, chain %016x, at step %d",
+			first, mine.term, mine.chain, c.name(uint64(other.node)), c.entries.nodes[other.entry].term, c.entries.nodes[other.entry].chain, other.step)
 	}
 	if index > known && !n.commitSplit {
 		c.extend(n, node, known+1, index)
@@ -113,8 +113,8 @@ func (c *Cluster) extend(n *nodePicture, node, first, last uint64) {
 			// elected before the commitment was reported. They must have had the entry when they
 			// were elected (Figure 3, §5.4).
 			c.reportAgainst(winOf(e.node, e.term),
-				LeaderCompleteness, "commitment-behind-leader", node, "index %d (term %d) is committed in term %d; n%d, leader of term %d since step %d, did not have it%s",
-				last, top.term, term, e.node, e.term, e.step, c.outdatedWin)
+				LeaderCompleteness, "commitment-behind-leader", node, "index %d (term %d) is committed in term %d; %s, leader of term %d since step %d, did not have it%s",
+				last, top.term, term, c.name(e.node), e.term, e.step, c.outdatedWin)
 		}
 	}
 }

@@ -107,6 +107,8 @@ type configurationBook struct {
 	kept    []membership
 	members []uint64  // of all of them
 	of      pairTable // (entry, 0) -> position of the configuration that it made
+
+	name func(node uint64) string // nil for numbers; see WithoutMessages
 }
 
 // membership is one configuration. Its members are in ascending order.
@@ -118,7 +120,7 @@ type membership struct {
 const noConfiguration = 1
 
 func (b *configurationBook) reset(servers int) {
-	b.members = b.members[:0]
+	b.members, b.name = b.members[:0], nil
 	b.of.reset()
 	for id := range servers {
 		b.members = append(b.members, uint64(id)+1)

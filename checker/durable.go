@@ -1,9 +1,6 @@
 package checker
 
-import (
-	"fmt"
-	"strings"
-)
+import "strings"
 
 // These checks find a broken rule itself. The damage that it causes might need two more
 // coincidences to become visible. Set Cluster.WatchDisks to switch them on. They need every vote
@@ -28,7 +25,7 @@ func (c *Cluster) Recovered(node uint64) {
 	// Durability: servers recover every entry that they acknowledged, because the log is persistent
 	// state (§5.1, Figure 2).
 	c.reportAgainst(copyOf(node, n.acked),
-		Durability, "acknowledged-entry-lost", node, "entry %d was acknowledged before the restart; the recovered log ends at %d", n.acked, n.log.last())
+		Durability, "acknowledged-entry-lost", node, "entry %d %s before the restart; the recovered log ends at %d", n.acked, c.sentOrStored("was acknowledged"), n.log.last())
 	n.acked, n.ackedEntry = 0, 0
 }
 
@@ -179,7 +176,7 @@ func (c *Cluster) lacksQuorum(conf uint32, agrees func(voter uint64) bool) (all 
 		if all = int(half.count); 2*agreed <= all {
 			for _, voter := range b.ids(half) {
 				if !agrees(voter) {
-					without = append(without, fmt.Sprintf("n%d", voter))
+					without = append(without, c.name(voter))
 				}
 			}
 			return all, without, true

@@ -25,7 +25,7 @@ func (c *Cluster) Elected(node, term uint64) {
 		if first.node != node {
 			// Election safety: at most one leader can be elected in a given term (Figure 3, §5.2).
 			c.reportAgainst(winOf(first.node, term),
-				ElectionSafety, "two-leaders-in-term", node, "term %d: n%d leads since step %d, now n%d too%s", term, first.node, first.step, node, c.outdatedWin)
+				ElectionSafety, "two-leaders-in-term", node, "term %d: %s leads since step %d, now %s too%s", term, c.name(first.node), first.step, c.name(node), c.outdatedWin)
 		} else {
 			// Election safety: a candidate first increments its term (§5.2), so it cannot win the
 			// same term twice.
@@ -48,12 +48,12 @@ func (c *Cluster) Elected(node, term uint64) {
 		// chain of the last entry covers all earlier ones.
 		first, against, mistake := &c.ledger[index], c.commitmentOf(index), ""
 		if voter := c.wrongVoter(node, term, index, first.entry); voter != 0 {
-			against, mistake = voteOf(voter, term, node), fmt.Sprintf("; n%d has that entry and voted for n%d", voter, node)
+			against, mistake = voteOf(voter, term, node), fmt.Sprintf("; %s has that entry and voted for %s", c.name(voter), c.name(node))
 		}
 		c.reportAgainst(against,
 			LeaderCompleteness, "missing-commitment", node,
-			"leader of term %d with a log ending at %d (term %d) lacks index %d (term %d), committed in term %d by n%d at step %d%s",
-			term, e.last, c.entries.nodes[e.log].term, index, c.entries.nodes[first.entry].term, first.term, first.node, first.step, mistake+c.outdatedWin)
+			"leader of term %d with a log ending at %d (term %d) lacks index %d (term %d), committed in term %d by %s at step %d%s",
+			term, e.last, c.entries.nodes[e.log].term, index, c.entries.nodes[first.entry].term, first.term, c.name(uint64(first.node)), first.step, mistake+c.outdatedWin)
 	}
 }
 
@@ -101,7 +101,7 @@ func (c *Cluster) HardState(node, term, vote uint64) {
 		// One vote per term: votedFor is the candidate that received the vote in the current term
 		// (Figure 2). The record must not lose it.
 		c.reportAgainst(voteOf(node, term, n.promisedVote),
-			ElectionSafety, "vote-forgotten", node, "term %d: the vote for n%d had left the node, now it records none", term, n.promisedVote)
+			ElectionSafety, "vote-forgotten", node, "term %d: the vote for %s %s, now it records none", term, c.name(n.promisedVote), c.sentOrStored("had left the node"))
 	}
 }
 
@@ -126,7 +126,7 @@ func (c *Cluster) promise(n *nodePicture, node, term, vote uint64) {
 			// (§5.2).
 			n.twiceIn = term
 			c.reportAgainst(voteOf(node, term, earlier),
-				ElectionSafety, "two-votes-in-term", node, "term %d: a vote for n%d left the node, now one for n%d", term, earlier, vote)
+				ElectionSafety, "two-votes-in-term", node, "term %d: a vote for %s %s, now one for %s", term, c.name(earlier), c.sentOrStored("left the node"), c.name(vote))
 		}
 	}
 	switch {
@@ -168,7 +168,7 @@ func (c *Cluster) judgeTerm(n *nodePicture, node, term, vote uint64) {
 		n.twiceIn = term
 		// One vote per term: each server votes for at most one candidate in a given term (§5.2).
 		c.reportAgainst(voteOf(node, term, before),
-			ElectionSafety, "two-votes-in-term", node, "term %d: voted for n%d, now for n%d", term, before, vote)
+			ElectionSafety, "two-votes-in-term", node, "term %d: voted for %s, now for %s", term, c.name(before), c.name(vote))
 	}
 	n.term = term
 	n.vote = before

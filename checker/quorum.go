@@ -149,15 +149,15 @@ func (d *deal) possible(first int) bool {
 // configuration by itself.
 func (b *configurationBook) text(at uint32) string {
 	m := b.kept[at]
-	line := appendSet(nil, b.ids(m.voters))
+	line := b.appendSet(nil, b.ids(m.voters))
 	if m.outgoing.count > 0 {
-		line = appendSet(append(line, '+'), b.ids(m.outgoing))
+		line = b.appendSet(append(line, '+'), b.ids(m.outgoing))
 	}
 	if m.learners.count > 0 {
-		line = appendSet(append(line, '/'), b.ids(m.learners))
+		line = b.appendSet(append(line, '/'), b.ids(m.learners))
 	}
 	if m.next.count > 0 {
-		line = appendSet(append(line, '>'), b.ids(m.next))
+		line = b.appendSet(append(line, '>'), b.ids(m.next))
 	}
 	if m.auto {
 		line = append(line, " auto"...)
@@ -165,13 +165,17 @@ func (b *configurationBook) text(at uint32) string {
 	return string(line)
 }
 
-func appendSet(line []byte, ids []uint64) []byte {
+func (b *configurationBook) appendSet(line []byte, ids []uint64) []byte {
 	line = append(line, '{')
 	for i, id := range ids {
 		if i > 0 {
 			line = append(line, ' ')
 		}
-		line = strconv.AppendUint(line, id, 10)
+		if b.name != nil {
+			line = append(line, b.name(id)...)
+		} else {
+			line = strconv.AppendUint(line, id, 10)
+		}
 	}
 	return append(line, '}')
 }

@@ -178,6 +178,7 @@ func (w *world) finalOutcome() *contract.Outcome {
 	}
 	o, k := w.long.outcome, &w.stage.Kernel
 	o.Steps, o.End, o.Unfinished, o.EndedEarly = k.Steps(), k.Now(), w.stage.Unfinished, w.states.endedEarly
+	o.Evidence.States.WithLongDelays = 1
 	for _, v := range w.stage.Findings.All()[w.long.findings:] {
 		v.Tests = w.long.agenda.listed(w.before[v.Identity()])
 		o.Violations = append(o.Violations, v)

@@ -3,7 +3,9 @@ package gotest
 // A Raft can report its state with package raftstate. Its violations are failures of the test that has begun its cluster.
 
 import (
+	"path"
 	"slices"
+	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/check/reported"
@@ -14,6 +16,16 @@ import (
 
 // ReportsStates reports whether the compiled tests have package raftstate.
 func (s *System) ReportsStates() bool { return s.hash.Load() != nil && s.binary.ReportsStates }
+
+// seemsToHaveRaft reports whether the name of one of the user's own packages says so.
+func (s *System) seemsToHaveRaft() bool {
+	for name, isLocal := range s.binary.Packages { // in any order
+		if isLocal && strings.Contains(strings.ToLower(path.Base(name)), "raft") {
+			return true
+		}
+	}
+	return false
+}
 
 // isOfRaft reports whether a violation is one of Raft's rules.
 func isOfRaft(v checker.Violation) bool {

@@ -11,6 +11,10 @@ type States struct {
 	// These count the clusters that tests have begun, and the Rafts that they have made outside of one.
 	Clusters uint64 `json:"clusters,omitempty"`
 	Strays   uint64 `json:"rafts_without_cluster,omitempty"`
+	// WithLongDelays counts the runs whose tests have run again with delays as long as an election timeout.
+	WithLongDelays uint64 `json:"runs_with_long_delays,omitempty"`
+	// Unable counts the runs whose programs lack the package, and seem to have a Raft of the user's.
+	Unable uint64 `json:"runs_without_raftstate,omitempty"`
 }
 
 func (s *States) add(other States) {
@@ -20,6 +24,8 @@ func (s *States) add(other States) {
 	s.Commits += other.Commits
 	s.Clusters += other.Clusters
 	s.Strays += other.Strays
+	s.WithLongDelays += other.WithLongDelays
+	s.Unable += other.Unable
 }
 
 // Items returns the counts for people, or nil if no program can report.
@@ -37,6 +43,10 @@ func (s *States) Items() []string {
 func (v *Verdict) judgeStates(c *Counts) {
 	const unchecked = ", so Raft's rules were not checked"
 	switch s := &c.States; {
+	case s.Runs == 0 && s.Unable > 0:
+		v.Off = append(v.Off, Gap{Name: "raftstate", Text: "Raft's rules at each step", Help: "report states with raftstate"})
+	case s.Elections > 0 && s.Strays > 0:
+		v.Off = append(v.Off, Gap{Name: "new-cluster", Text: "Rafts that are in no cluster", Help: "call raftstate.NewCluster"})
 	case s.Runs == 0, s.Elections > 0:
 	case s.Reports > 0:
 		v.missing(Gap{Name: "no-reported-leader", Text: "no Raft reported that it leads" + unchecked, Help: "check State.Leader, and that Watch gets the lock of the Raft"})

@@ -3,10 +3,7 @@ package reported
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 
 	"raftsim/checker"
 	"raftsim/faults"
@@ -17,11 +14,13 @@ import (
 type group struct {
 	owner   *Checker
 	cluster checker.Cluster
-	name    string // of the option Group
-	size    int    // its servers, unless they report their voters
+	quorums quorums // of cluster
+	name    string  // of the option Group
+	size    int     // its servers, unless they report their voters
 
 	machines  faults.Side // of real servers
 	test      string
+	begun     *group     // by the NewCluster of its test; without the option Group, that is the group itself
 	firstProc sim.ProcID // in the record of a test
 	isOver    bool
 
@@ -33,18 +32,19 @@ type group struct {
 
 	hasUnseen    bool // a server may vote and store entries without reports
 	hasLedUnseen bool // so a leader was not checked for its quorum
+	hasLedSeen   bool
+	storesAtOnce bool // a server lacks the option StoresLater
 	isExcused    bool // from sharedRules
 
 	found       *checker.Violation // the first one of the current report; the others follow from it
-	ignored     string             // a rule that the current call may break
 	hasLostVote bool               // in the current restart; a running server may clear its vote
+	mayLoseTail bool               // likewise; see mayBeReplaced
 }
 
 func (c *Checker) addGroup(name string) *group {
 	g := &group{owner: c, name: name, byID: map[string]*server{}}
 	g.cluster.Reset(0)
-	g.cluster.NoStates = true
-	g.cluster.KeptBack(true) // a leader may send an entry before it reports
+	g.quorums = g.cluster.WithoutMessages(func(node uint64) string { return g.servers[node-1].name() })
 	g.cluster.Findings.Added = g.note
 	c.groups = append(c.groups, g)
 	return g
@@ -62,8 +62,8 @@ func (g *group) server(id string) *server {
 // note takes each violation of checker.Cluster, and of this package.
 func (g *group) note(v checker.Violation) {
 	counts := slices.Contains(ownRules, v.Rule) || !g.isExcused && slices.Contains(sharedRules, v.Rule)
-	isIgnored := v.Rule == g.ignored || v.Rule == ruleVoteForgotten && !g.hasLostVote
-	if counts && !isIgnored && g.found == nil {
+	isHarmless := v.Rule == ruleEntryLost && g.mayLoseTail || v.Rule == ruleVoteForgotten && !g.hasLostVote
+	if counts && !isHarmless && g.found == nil {
 		g.found = &v
 	}
 }
@@ -74,30 +74,6 @@ func (g *group) excuse(why checker.Exemption) {
 	g.owner.config.Run.Exempt(why)
 }
 
-// votersOf returns the configuration that a state has. isSeen says that all of its voters report, so a quorum can be checked.
-func (g *group) votersOf(st *state) (conf checker.Configuration, isSeen bool) {
-	c := g.owner
-	isSeen = !g.hasUnseen && !c.hasUnseen
-	add := func(list []uint64, s *server) []uint64 {
-		isSeen = isSeen && s.instance != nil
-		return append(list, s.node)
-	}
-	if !st.hasVoters {
-		for _, s := range g.servers {
-			conf.Voters = add(conf.Voters, s)
-		}
-		changes := c.config.ChangesMembers != nil && c.config.ChangesMembers()
-		return conf, isSeen && len(g.servers) == g.size && !changes
-	}
-	for _, id := range st.voters {
-		conf.Voters = add(conf.Voters, g.server(id))
-	}
-	for _, id := range st.oldVoters {
-		conf.Outgoing = add(conf.Outgoing, g.server(id))
-	}
-	return conf, isSeen && len(conf.Voters) > 0
-}
-
 // publish hands on the violation of a report, if it has one.
 func (g *group) publish(s *server, r *Report, moment string) {
 	if g.found == nil {
@@ -106,16 +82,12 @@ func (g *group) publish(s *server, r *Report, moment string) {
 	v, kernel := *g.found, &g.owner.config.Run.Kernel
 	line, calls := r.Where()
 	v.Step, v.At, v.Test = kernel.Steps(), int64(kernel.Now()), g.test
-	v.Detail = fmt.Sprintf("%s; seen %s in %s", g.withNames(v.Detail), moment, calls)
+	v.Detail = fmt.Sprintf("%s; seen %s in %s", v.Detail, moment, calls)
 	v.Parts.Line = cmp.Or(line, "?")
 	if g.name != "" {
 		v.Detail = fmt.Sprintf("in the group %q: %s", g.name, v.Detail)
 	}
-	if (v.Rule == ruleFewVotes || v.Rule == ruleFewCopies) && !s.hasVoters {
-		v.Parts.Advice = ". If some servers do not vote, or the members change, report State.Voters"
-	} else if strings.HasSuffix(v.Rule, "-not-stored") {
-		v.Parts.Advice = ". Each write needs a call of Stored. If the Raft stores later, but before it responds, declare StoresLater"
-	}
+	v.Parts.Advice = s.adviceOn(v.Rule)
 	v.Node, v.Against.Node, v.Against.Peer = uint64(s.proc), g.procOf(v.Against.Node), g.procOf(v.Against.Peer)
 	if s.instance.process.runsTests() { // the run has only one machine
 		v.Node, v.Detail = 0, s.name()+": "+v.Detail
@@ -133,17 +105,4 @@ func (g *group) procOf(node uint64) uint64 {
 		return 0
 	}
 	return uint64(g.servers[node-1].proc)
-}
-
-// nodeNames matches a server or a set of servers in a text of checker.Cluster: "n2" or "{1 2 3}".
-var nodeNames, nodeNumber = regexp.MustCompile(`\bn\d+\b|\{[\d ]*\}`), regexp.MustCompile(`n?\d+`)
-
-// withNames replaces the numbers that checker.Cluster has for the servers.
-func (g *group) withNames(text string) string {
-	return nodeNames.ReplaceAllStringFunc(text, func(names string) string {
-		return nodeNumber.ReplaceAllStringFunc(names, func(name string) string {
-			node, _ := strconv.Atoi(strings.TrimPrefix(name, "n")) // the pattern has only digits
-			return g.servers[node-1].name()
-		})
-	})
 }

@@ -102,7 +102,7 @@ func (s *server) takeLog(st *state) (isInstalled bool, err error) {
 	isInstalled = st.base != old.base && !s.group.cluster.Holds(s.node, st.base.index, st.base.term) && st.base.index > 0
 	if isInstalled {
 		if st.last > st.base.index && old.last > st.base.index && old.holds(s.log.at(st.base.index+1)) {
-			s.staleEnd = s.log.end()
+			s.stale = s.log.shape
 		}
 		kept = min(kept, s.group.cluster.CommitIndex(s.node), st.base.index-1)
 	}
@@ -114,7 +114,8 @@ func (s *server) takeLog(st *state) (isInstalled bool, err error) {
 // checkEntries passes the new entries to checker.Cluster.
 func (s *server) checkEntries(st *state) {
 	c, end := &s.group.cluster, s.log.last
-	if s.log.end() == s.staleEnd && !st.isLeader && st.commit <= st.base.index {
+	isStale := st.base.index >= s.stale.base.index && s.stale.holds(s.log.end())
+	if isStale && !st.isLeader && st.commit <= st.base.index {
 		end = st.base.index
 	}
 	s.checked = max(s.checked, st.base.index)
@@ -134,8 +135,8 @@ func (s *server) checkEntries(st *state) {
 const mostInvented = 1 << 16
 
 // commitSnapshot records that the entries of a snapshot are committed. The server may have committed them in the same step.
-func (s *server) commitSnapshot(base position) {
-	g, c := s.group, &s.group.cluster
+func (s *server) commitSnapshot(st *state) {
+	g, c, base := s.group, &s.group.cluster, st.base
 	if base.index <= c.CommitIndex(s.node) {
 		return
 	}
@@ -148,7 +149,15 @@ func (s *server) commitSnapshot(base position) {
 	if c.Holds(s.node, base.index, base.term) {
 		c.WatchDisks, c.OldTermCommits = false, true
 		c.Committed(s.node, base.index)
-	} else if base.index > c.LedgerEnd() {
+	} else if base.index > c.LedgerEnd() && g.mayBeCommitted(st) {
 		g.excuse(checker.ExemptUnseenEntries)
 	}
+}
+
+// mayBeCommitted reports whether the last entry of a snapshot can be committed although no report has said so. Otherwise a
+// majority would have reported that entry.
+func (g *group) mayBeCommitted(st *state) bool {
+	m, isFirst := g.membersOf(st), g.cluster.LedgerEnd() == 0
+	isHeld := slices.ContainsFunc(g.servers, func(s *server) bool { return g.cluster.Holds(s.node, st.base.index, st.base.term) })
+	return isHeld || isFirst || !m.isSeen || m.hasOneVoter()
 }

@@ -128,19 +128,19 @@ func parse(bytes []byte) (m message, err error) {
 		m.id = r.text()
 		m.group = r.text()
 		m.storesLater = r.flag()
-		m.state = r.state()
 	case isStep:
-		m.state = r.state()
 	case isStoring:
 		m.write = r.number()
 		m.parts = r.number()
-		m.state = r.state()
 	case isStored:
 		m.write = r.number()
 	case isMistake:
 		r.fail(errors.New(r.text()))
 	default:
 		r.fail(errFormat)
+	}
+	if m.kind == isStart || m.kind == isStep || m.kind == isStoring {
+		m.state = r.state()
 	}
 	return m, r.err
 }

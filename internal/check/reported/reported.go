@@ -12,6 +12,7 @@
 package reported
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -120,7 +121,7 @@ func (p *Process) beginCluster(r *Report, servers int) {
 	if p.runsTests() {
 		p.checker.counts.Clusters++
 		g := p.checker.addGroup("")
-		g.size, g.test = servers, r.Test()
+		g.size, g.test, g.begun = servers, r.Test(), g
 		g.firstProc = p.checker.freeProcs()
 		p.clusters[r.Cluster] = g
 	}
@@ -129,7 +130,7 @@ func (p *Process) beginCluster(r *Report, servers int) {
 func (p *Process) crash(r *Report, m *message) {
 	for _, g := range p.checker.groups {
 		s := g.byID[m.id]
-		if s == nil || s.instance == nil || s.instance.process != p || p.runsTests() && g != p.clusters[r.Cluster] {
+		if s == nil || s.instance == nil || s.instance.process != p || g.begun != p.clusters[r.Cluster] {
 			continue
 		}
 		s.isWiped = s.isWiped || m.kind == isWipe
@@ -141,13 +142,8 @@ func (p *Process) crash(r *Report, m *message) {
 }
 
 func (p *Process) start(r *Report, m *message) error {
-	c, g := p.checker, p.clusters[r.Cluster]
-	if !p.runsTests() {
-		g = c.groupNamed(m.group)
-		g.machines |= p.machine.Peers
-		g.size = g.machines.Len()
-	}
-	if g == nil || g.isOver { // it may belong to a cluster, and help to elect a leader there
+	c, begun := p.checker, p.clusters[r.Cluster]
+	if p.runsTests() && (begun == nil || begun.isOver) { // it may belong to a cluster, and help to elect a leader there
 		for _, other := range c.groups {
 			other.hasUnseen = other.hasUnseen || other.test == r.Test()
 		}
@@ -155,6 +151,15 @@ func (p *Process) start(r *Report, m *message) error {
 		p.instances[m.raft] = nil
 		return nil
 	}
+	g := c.groupOf(begun, m.group)
+	if !p.runsTests() {
+		if g.name == "" && g.machines != 0 && g.machines != p.machine.Peers {
+			return errors.New("servers of several kinds report, and may be of one Raft cluster or of several: name the cluster of each with the option Group")
+		}
+		g.machines |= p.machine.Peers
+		g.size = g.machines.Len()
+	}
+	g.storesAtOnce = g.storesAtOnce || !m.storesLater
 	s := g.server(m.id)
 	if s.instance != nil && !s.instance.isCrashed {
 		return fmt.Errorf("two Rafts of one cluster have the ID %q. Call Crash before a restart, and give each cluster its own NewCluster or Group", m.id)
@@ -189,30 +194,33 @@ func (c *Checker) EndTests(isOpen func(test string) bool) {
 // NoteUnseen says that a server runs a build without reports.
 func (c *Checker) NoteUnseen() { c.hasUnseen = true }
 
-func (c *Checker) groupNamed(name string) *group {
-	if at := slices.IndexFunc(c.groups, func(g *group) bool { return g.name == name }); at >= 0 {
+// groupOf returns the group with a name in the cluster of a test, and adds it if it is new. begun is nil for real servers.
+func (c *Checker) groupOf(begun *group, name string) *group {
+	if at := slices.IndexFunc(c.groups, func(g *group) bool { return g.begun == begun && g.name == name }); at >= 0 {
 		return c.groups[at]
 	}
-	return c.addGroup(name)
-}
-
-// Counts returns the evidence so far. c may be nil.
-func (c *Checker) Counts() evidence.States {
-	if c == nil {
-		return evidence.States{}
+	g := c.addGroup(name)
+	if begun != nil {
+		g.size, g.test, g.begun, g.hasUnseen = begun.size, begun.test, begun, begun.hasUnseen
+		g.firstProc = c.freeProcs()
 	}
-	return c.counts
+	return g
 }
 
 // Conclude adds the evidence, and the exemptions of the run. c may be nil.
 func (c *Checker) Conclude(counts *evidence.Counts) {
-	counts.States = c.Counts()
 	if c == nil {
 		return
 	}
+	counts.States = c.counts
 	for _, g := range c.groups {
 		if g.hasLedUnseen {
 			c.config.Run.Exempt(checker.ExemptUnseenServers)
 		}
+	}
+	for _, rule := range WithRules(nil) {
+		isChecked := slices.ContainsFunc(c.groups, func(g *group) bool { return g.hasChecked(rule.Name) })
+		isCounted := counts.Rules.Of(rule.Signature()) > 0 // the logs of real servers can show two leaders too
+		counts.Rules.Add(rule.Signature(), evidence.One(isChecked && !isCounted))
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
+	"raftsim/faults"
 	"raftsim/internal/check/evidence"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
@@ -29,8 +30,9 @@ const (
 	elected   = "0 t1 v0 C; 1 t1 v0; 0 L; "
 	committed = elected + "0 l1; 1 l1; 0 c1; "
 	// 0 has led term 1, and has an entry that no other server has. 1 has committed two entries in term 2.
-	deposed = elected + "0 l1,1,1; 1 t2 v1 C; 2 t2 v1; 1 L l2,2; 2 l2,2; 1 c2; 0 t2 v F; "
-	later   = "0 crash later; 1 crash later; 2 crash later; 0 t1 v0 C unlock storing done; "
+	deposed  = elected + "0 l1,1,1; 1 t2 v1 C; 2 t2 v1; 1 L l2,2; 2 l2,2; 1 c2; 0 t2 v F; "
+	longTail = elected + "0 l1,1,1,1; 1 t2 v1 C; 2 t2 v1; 1 L l2,2; 2 l2,2; 1 c2; " // like deposed, before 0 steps down
+	later    = "0 crash later; 1 crash later; 2 crash later; 0 t1 v0 C unlock storing done; "
 )
 
 func TestHarmfulBreaches(t *testing.T) {
@@ -47,6 +49,11 @@ func TestHarmfulBreaches(t *testing.T) {
 		{"two-votes-in-term", "0 t1 v0 C; 2 t1 v2 C; 1 t1 v0; 1 v2"},
 		{"two-votes-in-term", "0 t1 v0 C; 2 t1 v2 C; 1 t1 v0; 1 v; 1 v2"},
 		{"two-votes-in-term", "0 t1 v0 C; 2 t1 v2 C; 0 v2"},
+		{"two-votes-in-term", "0 t1 v0 C; 1 t1 v1 C; 2 t1 v2 C; 2 F v0; 2 v1"},
+		{"two-votes-in-term", "0 t1 v0 C; 2 t1 v2 C; 2 F v0; 1 t1 v2; 2 L"},
+		{"two-votes-in-term", "0 t1 v0 C; 1 t1 v0; 1 v1 C; 2 t1 v1; 1 L"},
+		{"vote-not-stored", "0 t1 write v0 C unlock; 1 t1 v0; 0 L unlock"},
+		{"vote-forgotten", elected + "0 crash F v start"},
 		{"two-leaders-in-term", elected + "2 t1 v2 L"},
 		{"elected-without-quorum", "0 t1 v0 C; 0 L"},
 		{"elected-without-quorum", elected + "0 t2 write unlock"},
@@ -64,6 +71,9 @@ func TestHarmfulBreaches(t *testing.T) {
 		{"old-term-commit", elected + "0 l1; 0 t2 v0 C; 1 t2 v; 1 v0; 0 L; 1 l1; 0 c1"},
 		{"commit-differs", deposed + "0 c1"},
 		{"snapshot-of-no-entry", committed + "0 s1/7 l"},
+		{"snapshot-of-no-entry", committed + "2 t1 s2/1"},
+		{"snapshot-of-no-entry", committed + "0 l1,1; 1 l1,1; 0 c2 s2/2 l"},
+		{"snapshot-uncommitted", deposed + "0 l2,2; 2 s3/1 l"},
 		{"snapshot-differs", deposed + "2 s2/1 l"},
 		{"commit-differs", deposed + "0 s2/1 l1 write"},
 		{"prefix-differs", elected + "0 l1,1,1; 1 t2 v1 C; 2 t2 v1; 1 L l2,2; 2 l2,2; 1 c2; 0 t2 v F s2/2 l1; 0 c3"},
@@ -77,6 +87,7 @@ func TestHarmfulBreaches(t *testing.T) {
 		// The members change.
 		{"commit-without-quorum", committed + "3 start; 0 l1,1 m0,1,2,3; 1 l1,1; 0 l1,1,1; 0 c2"},
 		{"commit-without-quorum", committed + "3 start; 4 start; 0 l1,1 m0,3,4 o0,1,2; 3 t1 l1,1; 0 l1,1,1; 0 c2"},
+		{"two-changes-at-once", committed + "3 start; 0 l1,1 m0,1; 0 l1,1,1 m0,1,3"},
 
 		// A wipe excuses only what it explains.
 		{"vote-not-stored", committed + "1 wipe t0 v l start; 0 t2 v0 C; 2 t2; 2 v0 unlock"},
@@ -100,6 +111,18 @@ func TestHarmlessBreaches(t *testing.T) {
 		"a cleared vote comes back in a restart":          elected + "0 v unlock; 0 crash F v0 start",
 		"the vote names the leader":                       "2 t1 v2 C; " + elected + "2 F v0 unlock; 2 write; 2 crash start",
 		"a candidate gives up, and votes":                 "2 t1 v2 C; 0 t1 v0 C; 2 F v0; 0 L; 2 crash start",
+		"the vote names a leader before its unlock":       "0 t1 v0 C; 1 t1 v0; 2 t1; 2 v0 unlock; 0 L",
+		"a newer log names a leader before its unlock":    elected + "0 l1; 1 t2 v1 C; 2 t2 v1; 0 t2 v1 F; 1 L",
+		"the vote names a leader that was crashed":        elected + "0 l1; 1 t2 v1 C; 1 crash; 2 t2 v1; 1 L; 0 t2 v1 F",
+		"a candidate gives up, votes and crashes":         "2 t1 v2 C; 0 t1 v0 C; 2 F v0 write crash start",
+		"a server stands before it raises its term":       elected + "1 v1 C unlock; 1 t2",
+		"a part of a stale tail is removed":               longTail + "0 t2 v F s2/2 l1,1 c2; 0 l1; 1 l2,2,2; 0 l2",
+		"a crash takes the snapshot before a stale tail":  longTail + "0 t2 v F; 0 crash later; 0 s2/2 l1,1 unlock; 0 crash s0/0 l1,1,1,1 later; 0 storing done; 0 crash later",
+		"a later term is stored in place of a vote":       later + "1 t1 v0 unlock; 1 t2 v unlock storing done; 0 L unlock",
+		"a single voter leads before its write":           "0 crash m0 later; 0 t1 v0 L unlock storing; 0 crash t0 v F later",
+		"a change follows the commit of another":          committed + "3 start; 0 l1,1 m0,1; 1 l1,1; 0 c2; 0 l1,1,1 m0,1,3",
+		"a change is undone before its commit":            committed + "0 l1,1 m0,1; 0 l1,1,1 m0,1,2",
+		"two changes count when they are applied":         committed + "3 start; 0 l1,1,1; 1 l1,1,1; 0 c3; 0 m0,1; 0 m0,1,3",
 		"a leader wins its term again":                    elected + "0 F; 0 L",
 		"the commit index falls":                          committed + "0 c0",
 		"the commit index is beyond the log":              committed + "2 t1 c1",
@@ -133,7 +156,7 @@ func TestExemptions(t *testing.T) {
 	for want, script := range map[checker.Exemption]string{
 		checker.ExemptForgottenState: committed + "1 wipe t0 v l start; 2 t1 v2 C; 1 t1 v2; 2 L l1x; 1 l1x; 2 c1",
 		checker.ExemptUnseenServers:  "0 m0,1,7 t1 v0 C; 0 L",
-		checker.ExemptUnseenEntries:  committed + "2 t1 s9/1",
+		checker.ExemptUnseenEntries:  committed + "0 l1,1; 1 l1,1; 2 t1 s2/1",
 	} {
 		if p := play(t, script); len(p.found) > 0 || p.mistake != nil || !p.run.Exemptions.Has(want) {
 			t.Errorf("%s: %v %v %v", want, p.found, p.mistake, p.run.Exemptions)
@@ -141,6 +164,61 @@ func TestExemptions(t *testing.T) {
 		const goesBack = "; 1 t5 v F; 1 t4"
 		if p := play(t, script+goesBack); len(p.found) == 0 || p.found[0].Rule != "term-went-back" {
 			t.Errorf("%s hides a term that goes back: %v %v", want, p.found, p.mistake)
+		}
+	}
+}
+
+func TestAWipedCandidateKeepsItsRequests(t *testing.T) {
+	if p := play(t, committed+"1 t2 v1 C; 1 wipe t1 v l F start; 1 t2 v1 C; 0 t2 v1 F"); len(p.found) > 0 {
+		t.Error(p.found)
+	}
+}
+
+// A run without a rule cannot show that a finding of that rule is fixed.
+func TestARunSaysWhichRulesItHasChecked(t *testing.T) {
+	for signature, without := range map[string]*player{
+		"DUR/vote-not-stored":       playAll(t, "0 later; 1 later; 2 later; 0 t1 v0 C storing done unlock; 1 t1 v0 storing done unlock; 0 L unlock"),
+		"ES/elected-without-quorum": play(t, "0 m0,1,7 t1 v0 C; 0 L"),
+		"ES/vote-forgotten":         play(t, elected+"1 wipe v start"),
+		"ES/two-leaders-in-term":    play(t, "0 t1 v0 C"),
+	} {
+		if lacks := play(t, elected+"0 unlock").counts.Lacks(nil, signature); lacks != nil {
+			t.Errorf("a whole run lacks %v", lacks)
+		}
+		if len(without.found) > 0 || without.counts.Lacks(nil, signature) == nil {
+			t.Errorf("%s counts as checked: %v", signature, without.found)
+		}
+	}
+
+	// Real servers without ${term} have no work for that rule in their logs.
+	var counts evidence.Counts
+	const twoLeaders = "ES/two-leaders-in-term"
+	counts.Rules.Add(twoLeaders, 0)
+	play(t, elected+"0 unlock").process.checker.Conclude(&counts)
+	if lacks := counts.Lacks(nil, twoLeaders); lacks != nil {
+		t.Errorf("real servers lack %v", lacks)
+	}
+}
+
+func TestViolationsNameTheServers(t *testing.T) {
+	for want, script := range map[string]string{
+		"1 of 3 voters of {s0 s1 s2}, without those of s0, s1": "2 t1 v2 C; 2 L",
+		"s1: term 1: the vote for s0 was stored, now":          elected + "1 crash v start",
+	} {
+		if p := play(t, script); len(p.found) == 0 || !strings.Contains(p.found[0].Detail, want) {
+			t.Errorf("got %v, want %s", p.found, want)
+		}
+	}
+}
+
+func TestServersOfSeveralKindsMustNameTheirClusters(t *testing.T) {
+	p := playAll(t, "0 start")
+	c := New(p.process.checker.config)
+	for i, peers := range []faults.Side{faults.SideOf(1) | faults.SideOf(2), faults.SideOf(1) | faults.SideOf(2), faults.SideOf(3)} {
+		p.process = c.Process(Machine{Proc: sim.ProcID(i + 1), Peers: peers, Losses: func() uint64 { return 0 }})
+		p.step([]string{strconv.Itoa(i + 1), "start"})
+		if isOfOtherKind := i == 2; isOfOtherKind != (p.mistake != nil) {
+			t.Errorf("server %d: %v", i+1, p.mistake)
 		}
 	}
 }
@@ -168,11 +246,16 @@ func TestOnlyReportedLeadersEarnAPass(t *testing.T) {
 		"":                   play(t, elected+"0 unlock").counts.States,
 		"no-reported-leader": play(t, "0 t1 v0 C").counts.States,
 		"no-states":          {Runs: 1, Clusters: 1},
+		"off: raftstate":     {Unable: 1},
+		"off: new-cluster":   {Runs: 1, Reports: 1, Elections: 1, Strays: 1},
 	} {
 		counts, got := evidence.Counts{States: states}, ""
 		counts.Tests.Add("raft", 1)
 		for _, gap := range evidence.Judge(&counts).Missing {
 			got += gap.Name
+		}
+		for _, gap := range evidence.Judge(&counts).Off {
+			got += "off: " + gap.Name
 		}
 		if got != want {
 			t.Errorf("%+v lacks %q, want %q", states, got, want)
@@ -217,6 +300,10 @@ type scripted struct {
 }
 
 func play(t *testing.T, script string) *player {
+	return playAll(t, "0 start; 1 start; 2 start; "+script)
+}
+
+func playAll(t *testing.T, script string) *player {
 	p := &player{servers: map[string]*scripted{}}
 	v, err := sim.NewVocabulary(append(stage.ProcNames(), ProcName()), native.AloneSpecs()...)
 	if err == nil {
@@ -228,7 +315,7 @@ func play(t *testing.T, script string) *player {
 	c := New(Config{Run: &p.run, Found: func(v checker.Violation) { p.found = append(p.found, v) }, Mistake: func(err error) { p.mistake = err }})
 	p.process = c.Process(Machine{})
 	p.send(encoded(version, isCluster, 0, 3))
-	for step := range strings.SplitSeq("0 start; 1 start; 2 start; "+script, ";") {
+	for step := range strings.SplitSeq(script, ";") {
 		p.step(strings.Fields(step))
 	}
 	c.Conclude(&p.counts)

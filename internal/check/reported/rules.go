@@ -12,6 +12,7 @@ const (
 	ruleOlderLog      = "vote-for-older-log"
 	ruleEntryLost     = "acknowledged-entry-lost"
 	ruleEntryRemoved  = "entry-of-term-removed"
+	ruleEntryDiffers  = "entry-differs"
 
 	ruleTermNotStored, ruleVoteNotStored, ruleLogNotStored = "term-not-stored", "vote-not-stored", "log-not-stored"
 	ruleFewVotes, ruleFewCopies                            = "elected-without-quorum", "commit-without-quorum"
@@ -22,12 +23,12 @@ var (
 	// ownRules hold for each server, whatever the others have forgotten.
 	ownRules = []string{
 		ruleTwoVotes, ruleVoteForgotten, "term-went-back", "leader-overwrites", "leader-truncates", ruleOlderLog, "old-term-commit",
-		ruleEntryLost, ruleTermNotStored, ruleVoteNotStored, ruleLogNotStored, ruleFewVotes,
+		ruleEntryLost, ruleTermNotStored, ruleVoteNotStored, ruleLogNotStored, ruleFewVotes, "two-changes-at-once",
 	}
 	// sharedRules rely on the votes and entries of all servers.
 	sharedRules = []string{
-		"two-leaders-in-term", "prefix-differs", "entry-differs", "term-decreases", "missing-commitment", "commitment-behind-leader",
-		ruleFewCopies, "commit-differs", "committed-truncated", "snapshot-differs", "snapshot-of-no-entry", ruleEntryRemoved,
+		"two-leaders-in-term", "prefix-differs", ruleEntryDiffers, "term-decreases", "missing-commitment", "commitment-behind-leader",
+		ruleFewCopies, "commit-differs", "committed-truncated", "snapshot-differs", "snapshot-of-no-entry", "snapshot-uncommitted", ruleEntryRemoved,
 	}
 )
 
@@ -40,4 +41,32 @@ func WithRules(list []checker.Rule) []checker.Rule {
 		}
 	}
 	return list
+}
+
+// hasChecked reports whether a rule had work, and was on to the end. Only such a run can show that a finding is fixed.
+func (g *group) hasChecked(rule string) bool {
+	switch rule {
+	case ruleTermNotStored, ruleVoteNotStored, ruleLogNotStored:
+		return g.storesAtOnce && g.cluster.Elections() > 0
+	case ruleFewVotes:
+		return g.hasLedSeen
+	case ruleFewCopies:
+		return g.hasLedSeen && !g.isExcused
+	}
+	return g.cluster.Elections() > 0 && !g.isExcused
+}
+
+// adviceOn names the mistake in the reports that can break a rule too.
+func (s *server) adviceOn(rule string) string {
+	switch rule {
+	case ruleTermNotStored, ruleVoteNotStored, ruleLogNotStored:
+		return ". Each write needs a call of Stored. If the Raft stores later, but before it responds, declare StoresLater"
+	case ruleEntryDiffers:
+		return ". If a command may differ between servers, let State.Entry return nil in its place"
+	case ruleFewVotes, ruleFewCopies:
+		if !s.members.isReported {
+			return ". If some servers do not vote, or the members change, report State.Voters"
+		}
+	}
+	return ""
 }

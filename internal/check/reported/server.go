@@ -3,7 +3,6 @@ package reported
 import (
 	"fmt"
 	"maps"
-	"slices"
 
 	"raftsim/checker"
 	"raftsim/sim"
@@ -25,13 +24,16 @@ type server struct {
 
 // memory is what a server has and has promised. A wipe ends it.
 type memory struct {
-	ballot    ballot
-	log       raftLog
-	leads     uint64 // a term, or 0
-	stoodIn   uint64
-	hasVoters bool
-	checked   uint64   // checker.Cluster has its log up to here
-	staleEnd  position // see takeLog
+	ballot  ballot
+	seen    ballot // in its last report, which may be of a write
+	log     raftLog
+	leads   uint64 // a term, or 0
+	stoodIn uint64
+	checked uint64 // checker.Cluster has its log up to here
+	stale   shape  // see takeLog
+
+	members      members
+	beforeChange members // the last change that it has made as a leader
 
 	storedBallot ballot
 	stored       uint64 // the disk has its log up to here
@@ -44,15 +46,16 @@ type memory struct {
 
 // instance is a life of a server.
 type instance struct {
-	server      *server
-	process     *Process
-	storesLater bool
-	isCrashed   bool
-	isIgnored   bool
-	writes      map[int]*write // that are under way
-	newestWrite int            // of those that have stored the ballot
-	term        uint64         // at its start or its last unlock
-	termSince   sim.Time
+	server       *server
+	process      *Process
+	storesLater  bool
+	isCrashed    bool
+	isIgnored    bool
+	writes       map[int]*write // that are under way
+	newestWrite  int            // of those that have stored the ballot
+	waitingVotes []ballot       // see countStored
+	term         uint64         // at its start or its last unlock
+	termSince    sim.Time
 }
 
 // write is a copy of the state on its way to the disk.
@@ -150,43 +153,35 @@ func (s *server) start(in *instance, st *state) error {
 
 func (s *server) recover(st *state) error {
 	g, c := s.group, &s.group.cluster
-	field, err := s.voteIn(st)
+	field, err := s.seeVote(st)
 	if err != nil {
 		return err
 	}
 	if _, err := s.takeLog(st); err != nil {
 		return err
 	}
-	s.commitSnapshot(st.base)
+	s.commitSnapshot(st)
 	c.RestartedAfter(s.node, st.base.index, st.base.term)
 	s.checked = 0
 	s.checkEntries(st)
 	termBefore := s.ballot.term
 	s.recoverBallot(st, field)
 	if !s.log.holds(s.boundEnd) || s.boundEnd.index > s.checked {
-		if g.mayBeReplaced(s.boundEnd, termBefore, st.term) {
-			g.ignored = ruleEntryLost
-		}
+		g.mayLoseTail = g.mayBeReplaced(s.boundEnd, termBefore, st.term)
 		s.boundEnd = position{}
 	}
 	c.Recovered(s.node)
-	g.ignored = ""
+	g.mayLoseTail = false
 	// It may have read what only the page cache has, so it is bound to that only after a further step.
 	s.storedBallot, s.stored, s.unstored = s.ballot, st.last, ""
-	s.noteVote(s.ballot)
+	s.countVote(s.ballot)
 	return nil
-}
-
-func (s *server) noteVote(b ballot) {
-	if b.field != 0 {
-		s.group.cluster.MayHaveVoted(s.node, b.term, b.field)
-	}
 }
 
 // glimpse takes the term and the log of a state that may be in the middle of a step. It returns the field for the vote.
 func (s *server) glimpse(st *state) (field uint64, err error) {
 	c := &s.group.cluster
-	if field, err = s.voteIn(st); err != nil {
+	if field, err = s.seeVote(st); err != nil {
 		return 0, err
 	}
 	if s.leads != 0 && (!st.isLeader || st.term != s.leads) {
@@ -196,26 +191,25 @@ func (s *server) glimpse(st *state) (field uint64, err error) {
 	if field == 0 {
 		s.ballot = s.nextBallot(s.ballot, st, 0)
 	}
-	c.HardState(s.node, st.term, s.nextBallot(s.ballot, st, 0).granted)
+	c.HardState(s.node, st.term, s.binding(s.nextBallot(s.ballot, st, 0)))
 	isInstalled, err := s.takeLog(st)
 	if err != nil {
 		return 0, err
 	}
 	if isInstalled {
-		s.commitSnapshot(st.base)
+		s.commitSnapshot(st)
 		c.Installed(s.node, st.base.index, st.base.term)
 	}
 	s.checkEntries(st)
 	s.noteCandidacy(st.term, field)
 	if !s.instance.storesLater {
-		s.noteVote(ballot{term: st.term, field: field})
+		s.countVote(s.seen)
 	}
 	return field, nil
 }
 
 // step checks the state at an unlock.
 func (s *server) step(st *state) error {
-	g, c := s.group, &s.group.cluster
 	field, err := s.glimpse(st)
 	if err != nil {
 		return err
@@ -228,49 +222,56 @@ func (s *server) step(st *state) error {
 		}
 		s.boundEnd = position{}
 	}
+	s.takeMembers(st)
+	s.takeRole(st)
 	if !s.instance.storesLater {
 		s.checkStored()
 		s.bind()
 	}
-	conf, isSeen := g.votersOf(st)
-	c.Uses(s.node, conf)
-	s.hasVoters = st.hasVoters
-	if st.isLeader && s.leads == 0 {
-		c.WatchDisks = isSeen
-		c.Elected(s.node, st.term)
-		s.leads, s.ballot.granted = st.term, s.node
-		g.hasLedUnseen = g.hasLedUnseen || !isSeen
-		g.owner.counts.Elections++
-	}
-	// A commit index that falls, or that is beyond the log, commits no entry.
-	if before := c.LedgerEnd(); st.commit > c.CommitIndex(s.node) && st.commit <= st.last {
-		c.WatchDisks = isSeen && (st.isLeader || !st.hasVoters) // a follower may lack the newest configuration
-		c.OldTermCommits = st.commit > before && g.allHold(conf, s.log.at(max(st.commit, st.base.index)))
-		c.Committed(s.node, st.commit)
-		s.told.isFirstToCommit = c.LedgerEnd() > before
-		g.owner.counts.Commits += c.LedgerEnd() - before
-	}
-	s.commitSnapshot(st.base)
-	s.told.isCandidate = st.isCandidate
+	s.takeCommit(st)
+	s.commitSnapshot(st)
 	return nil
 }
 
-// allHold reports whether each voter has an entry. Then no leader can lack it, whatever its term (§5.4.2).
-func (g *group) allHold(conf checker.Configuration, e position) bool {
-	lacks := func(node uint64) bool { return !g.cluster.Holds(node, e.index, e.term) }
-	return !slices.ContainsFunc(conf.Voters, lacks) && !slices.ContainsFunc(conf.Outgoing, lacks)
+// takeRole checks a new leader. A single voter needs no response, so it may lead before its write. Only that write tells others.
+func (s *server) takeRole(st *state) {
+	g, isSeen := s.group, s.members.isSeen
+	s.told.isCandidate = st.isCandidate
+	awaitsWrite := s.instance.storesLater && s.members.hasOneVoter() && s.storedBallot.term < st.term
+	if !st.isLeader || s.leads != 0 || awaitsWrite {
+		return
+	}
+	g.cluster.WatchDisks = isSeen
+	g.cluster.Elected(s.node, st.term)
+	s.leads, s.ballot.granted, s.ballot.isSpare = st.term, s.node, false
+	g.hasLedSeen, g.hasLedUnseen = g.hasLedSeen || isSeen, g.hasLedUnseen || !isSeen
+	g.owner.counts.Elections++
+}
+
+// takeCommit checks the commit index. One that falls, or that is beyond the log, commits no entry.
+func (s *server) takeCommit(st *state) {
+	g, c := s.group, &s.group.cluster
+	if st.commit <= c.CommitIndex(s.node) || st.commit > st.last {
+		return
+	}
+	before := c.LedgerEnd()
+	c.WatchDisks = s.members.isSeen && (st.isLeader || !st.hasVoters) // a follower may lack the newest configuration
+	c.OldTermCommits = st.commit > before && g.allHold(&s.members, s.log.at(max(st.commit, st.base.index)))
+	c.Committed(s.node, st.commit)
+	s.told.isFirstToCommit = c.LedgerEnd() > before
+	g.owner.counts.Commits += c.LedgerEnd() - before
 }
 
 // checkStored checks that the disk has the state at an unlock, after which any goroutine may respond. A vote or entries that
 // only the disk still has do no harm.
 func (s *server) checkStored() {
-	before, now := s.unstored, s.ballot
+	before, now, vote := s.unstored, s.ballot, s.binding(s.ballot)
 	var detail string
 	switch {
 	case now.term > s.storedBallot.term:
 		s.unstored, detail = ruleTermNotStored, fmt.Sprintf("is in term %d, and has stored term %d", now.term, s.storedBallot.term)
-	case now.granted != 0 && now.granted == now.field && now.field != s.storedBallot.field:
-		s.unstored, detail = ruleVoteNotStored, fmt.Sprintf("term %d: has voted for n%d, and has not stored that vote", now.term, now.granted)
+	case vote != 0 && vote == now.field && vote != s.storedBallot.field:
+		s.unstored, detail = ruleVoteNotStored, fmt.Sprintf("term %d: has voted for %s, and has not stored that vote", now.term, s.group.servers[vote-1].name())
 	case s.stored < s.log.last:
 		s.unstored, detail = ruleLogNotStored, fmt.Sprintf("its log ends at %s, and it has stored that log only up to index %d", s.log.end(), s.stored)
 	default:
@@ -283,18 +284,16 @@ func (s *server) checkStored() {
 
 // bind makes the server keep what it has stored. It may have sent that to others.
 func (s *server) bind() {
-	c, stored := &s.group.cluster, s.storedBallot
-	if !s.instance.storesLater && stored.term == s.ballot.term && stored.field == s.ballot.field {
-		stored = s.ballot // the write may have come before the change of the role
-	} else if !s.instance.storesLater {
-		stored.granted = 0
+	c := &s.group.cluster
+	s.bound = s.storedBallot
+	switch {
+	case s.instance.storesLater:
+	case s.bound.term == s.ballot.term && s.bound.field == s.ballot.field:
+		s.bound = s.ballot // the write may have come before the change of the role
+	default:
+		s.bound.granted = 0
 	}
-	if s.bound.granted == s.node && c.Leader(stored.term) != s.node { // takeBallot knows whether it has given up
-		s.group.ignored = ruleTwoVotes
-	}
-	s.bound = stored
-	c.Promised(s.node, stored.term, stored.granted)
-	s.group.ignored = ""
+	c.Promised(s.node, s.bound.term, s.binding(s.bound))
 	if last := min(s.stored, s.checked); last >= s.log.base.index {
 		s.boundEnd, c.WatchDisks = s.log.at(last), true
 		c.Acked(s.node, last)
@@ -306,7 +305,7 @@ func (s *server) beginWrite(m *message) error {
 	if err != nil {
 		return err
 	}
-	s.commitSnapshot(m.state.base)
+	s.commitSnapshot(&m.state)
 	s.instance.writes[m.write] = &write{parts: m.parts, ballot: s.nextBallot(s.ballot, &m.state, field), last: m.state.last}
 	if m.write == 0 {
 		s.endWrite(0)
@@ -322,7 +321,7 @@ func (s *server) endWrite(number int) {
 	}
 	delete(in.writes, number)
 	if w.parts&partBallot != 0 {
-		s.noteVote(w.ballot)
+		s.countStored(w.ballot)
 		if number == 0 || number > in.newestWrite && w.ballot.term >= s.storedBallot.term {
 			s.storedBallot, in.newestWrite = w.ballot, max(number, in.newestWrite)
 		}

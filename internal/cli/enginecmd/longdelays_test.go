@@ -45,6 +45,7 @@ application = "go-test"
 -- overrides --
 `
 
+// The test has each verdict of docs/raft/raft-with-goroutines.md: the finding, its small case, and the fix.
 func TestOnlyRaftsRulesCountWithLongDelays(t *testing.T) {
 	buildsServers(t)
 	root, folder := must(filepath.Abs("../../..")), t.TempDir()
@@ -52,14 +53,24 @@ func TestOnlyRaftsRulesCountWithLongDelays(t *testing.T) {
 	t.Chdir(folder)
 	edit("go.mod", "../../scenarios/hosted/simclient", fmt.Sprintf("%q", filepath.Join(root, "scenarios/hosted/simclient")))
 	must(0, os.WriteFile("a_test.go", []byte(impatientTest), 0o644))
-	compileOnce(t)
 
+	t.Run("with the bug", findsTheBugOfTheTutorial)
+
+	edit("replicate.go", "reply.Term > request.Term", "reply.Term > rf.term")
+	compileOnce(t)
+	simrun(t, cli.ExitPass, "replay "+must(filepath.Glob("simrun-out/*-small.seed"))[0], "passes now (before: ")
+	simrun(t, cli.ExitPass, "test -count 20 -run CutOff", "Raft's rules checked on", "except for Raft's rules (--max-delay)")
+}
+
+func findsTheBugOfTheTutorial(t *testing.T) {
+	compileOnce(t)
 	const test = "test -count 20 --shrink 0 -run Impatient|CutOff"
 	// The tests count once for each seed.
 	out := simrun(t, cli.ExitViolation, test, "TestLeaderIsCutOff of goraft", "with long delays", "(1 distinct failure)", "; 40 completed tests")
 	small := simrun(t, cli.ExitPass, commandIn(t, out, "shrink")+" --time 1h", "after: 1 fault")
 	simrun(t, cli.ExitViolation, commandIn(t, small, "replay"), "ES/term-went-back", "this is the same run")
-	simrun(t, cli.ExitPass, test+" --max-delay 0")
+	simrun(t, cli.ExitPass, commandIn(t, small, "explain"), "What the failure needs", "(replicate.go:", "enters term")
+	simrun(t, cli.ExitPass, test+" --max-delay 0", "delays above 0s (--max-delay)")
 
 	must(0, os.WriteFile("a.seed", []byte(seedWithPanic), 0o644))
 	story := simrun(t, cli.ExitPass, "replay --story a.seed", "a.seed: passes")

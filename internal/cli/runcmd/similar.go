@@ -192,7 +192,13 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 		v, _ := a.Catalogue().Vocabulary(file.Case.Scenario) // it has made a run
 		all = append(all, idleText(v, s.Idle))
 	case s.Lacked.Has(file.Expect.Signature) && s.Unclear > s.Now.Runs:
-		all = append(all, "In most similar runs, the check of "+file.Expect.Signature+" had nothing to check. Its operations must still succeed, and its keys must stay in cluster.toml.")
+		all = append(all, "In most similar runs, the check of "+file.Expect.Signature+" had nothing to check.")
+		if !runsTests {
+			all[len(all)-1] += " Its operations must still succeed, and its keys must stay in cluster.toml."
+		}
+		if tested := s.Before.Tested; tested != nil && tested.Work.Has("reported-state") {
+			all = append(all, "A Raft must still report its state and lead, and neither StoresLater nor an exemption may switch that rule off.")
+		}
 	case s.Lacked != nil && s.Unclear > s.Now.Runs:
 		all = append(all, fmt.Sprintf("Most similar runs lack what all failing runs had met: %v. If your fix rightly prevents that, "+
 			`delete it from the file's line "similar runs must meet".`, sim.Printable(s.Lacked.String())))

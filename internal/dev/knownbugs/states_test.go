@@ -38,8 +38,9 @@ func TestReportsMoveNoRun(t *testing.T) {
 func TestAReportedStateShowsTheBugItself(t *testing.T) {
 	enterRoot(t)
 	for name, want := range map[string][]string{
-		"classic/vote":     {"ES/vote-forgotten", "seen at the start in main.(*server).watch (states.go:", "votes for n", "is killed"},
-		"classic/truncate": {"DUR/entry-of-term-removed", "seen at the unlock in main.(*server).step (server.go:", " removes ", " leads "},
+		"classic/vote":        {"ES/vote-forgotten", "seen at the start in main.(*server).watch (states.go:", "votes for n", "is killed"},
+		"classic/truncate":    {"DUR/entry-of-term-removed", "seen at the unlock in main.(*server).step (server.go:", " removes ", " leads "},
+		"members/earlychange": {"CFG/two-changes-at-once", "before it has committed its change of {n1 n2 n3"},
 	} {
 		server := withStates(t, name)
 		file := must(campaign.Read(server.catalogue, filepath.Join(benchData, "cases", name+".seed")))
@@ -52,26 +53,49 @@ func TestAReportedStateShowsTheBugItself(t *testing.T) {
 	}
 }
 
-// The bug selfcount becomes a correct Raft that stores later, if its leader commits only what its own disk has.
-func TestALeaderMayStoreLater(t *testing.T) {
+// Beside its Raft, each server gets a second one, which leads alone. With the variant "one", all of those are in one group.
+func TestRealServersHaveGroups(t *testing.T) {
+	const second = `group := s.name
+		if *variant == "one" { group = "all" }
+		alone := func() raftstate.State { return raftstate.State{Term: 1, Vote: s.name, Leader: true, Voters: []string{s.name}} }
+		r := raftstate.Watch(nil, s.name, alone, raftstate.Group(group))
+		r.Stored()
+		r.Report()
+		watched = raftstate.Watch(`
+	open := editedClassic(t, [3]string{"states.go", "watched = raftstate.Watch(", second})
+	if r := must(open().runCheaply(1, false)); len(r.violations) > 0 || r.result.Evidence.States.Commits == 0 {
+		t.Errorf("%v with %+v", r.violations, r.result.Evidence.States)
+	}
+	found := must(open("-variant=one").runCheaply(1, false)).result.Violations
+	if len(found) == 0 || !strings.Contains(found[0].Detail, `in the group "all": term 1: n`) || found[0].Rule != "two-leaders-in-term" {
+		t.Errorf("two leaders in one group give %v", found)
+	}
+}
+
+// editedClassic takes a file, a text in it and its replacement for each edit. The result builds that server, with reports.
+func editedClassic(t *testing.T, edits ...[3]string) func(args ...string) *subject {
 	folder := copyOfClassic(t)
 	simclient := must(filepath.Abs("scenarios/hosted/simclient"))
-	for _, edit := range [][3]string{
-		{"go.mod", "../../../../../scenarios/hosted/simclient", simclient},
+	for _, edit := range append(edits, [3]string{"go.mod", "../../../../../scenarios/hosted/simclient", simclient}) {
+		name := filepath.Join(folder, edit[0])
+		must(0, os.WriteFile(name, []byte(strings.Replace(string(must(os.ReadFile(name))), edit[1], edit[2], 1)), 0o644))
+	}
+	return func(args ...string) *subject {
+		return must(buildSubject(t.Context(), must(programs.LoadFile(filepath.Join(folder, "states.toml"))), args...))
+	}
+}
+
+// The bug selfcount becomes a correct Raft that stores later, if its leader commits only what its own disk has.
+func TestALeaderMayStoreLater(t *testing.T) {
+	open := editedClassic(t, [][3]string{
 		{"server.go", "type server struct {", "type server struct { synced struct{ term, index int }"},
 		{"leader.go", "if s.majority(func(id string) bool { return s.progressOf(id).match", "if s.isSynced(i) && s.majority(func(id string) bool { return s.progressOf(id).match"},
 		{"disk.go", "write := reportStoring()", "write, term := reportStoring(), s.term"},
 		{"disk.go", "write.end()\n\t}()\n}", `write.end(); s.mu.Lock(); defer s.mu.Unlock()
 			if s.role == leader && s.term == term { s.synced.term, s.synced.index = term, r.At; s.advance() } }() }
 			func (s *server) isSynced(i int) bool { return *variant == "hasty" || s.synced.term == s.term && i <= s.synced.index }`},
-	} {
-		name := filepath.Join(folder, edit[0])
-		must(0, os.WriteFile(name, []byte(strings.Replace(string(must(os.ReadFile(name))), edit[1], edit[2], 1)), 0o644))
-	}
-	open := func(variant string) *subject {
-		return must(buildSubject(t.Context(), must(programs.LoadFile(filepath.Join(folder, "states.toml"))), "-bug=selfcount", "-variant="+variant))
-	}
-	hasty, correct := open("hasty"), open("")
+	}...)
+	hasty, correct := open("-bug=selfcount", "-variant=hasty"), open("-bug=selfcount", "-variant=")
 	c := must(campaign.Read(hasty.catalogue, filepath.Join(benchData, "cases", "reported", "selfcount.seed"))).Case
 	if got := signaturesOf(must(hasty.run(c, scenarios.RunOptions{NoRemarks: true}))); !strings.HasPrefix(got, "LC/commit-without-quorum") {
 		t.Errorf("a leader that counts its own copy too early gives %q", got)

@@ -33,6 +33,8 @@ func rankOf(g evidence.Gap) rank {
 		return neverRan
 	case "leads", "term", "with", "inspect", "judge-accepts-all", "watch-promise", "listed-keys", "no-position":
 		return checkIsOff
+	case "raftstate":
+		return ofEachSystem
 	case "fault-tolerance", "catch-up", "no-expiry":
 		return ofLiveness
 	}

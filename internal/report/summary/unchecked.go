@@ -62,7 +62,11 @@ func (f *TestFlags) gaps(c *evidence.Counts) (all []gap) {
 	default:
 		all = append(all, gap{rank: ofLiveness, text: "goroutine leaks (--leaks)"})
 	}
-	all = append(all, gap{rank: ofEachSystem, text: fmt.Sprintf("goroutine delays above %v (--max-delay)", f.MaxDelay)})
+	delays := fmt.Sprint("goroutine delays above ", f.MaxDelay)
+	if c.States.WithLongDelays > 0 {
+		delays += ", except for Raft's rules"
+	}
+	all = append(all, gap{rank: ofEachSystem, text: delays + " (--max-delay)"})
 	if f.Selects {
 		all = append(all, gap{rank: ofEachSystem, text: "the tests that -run or -skip leaves out"})
 	}

@@ -5,6 +5,7 @@ package cluster
 import (
 	"slices"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/check/reported"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
@@ -32,6 +33,15 @@ func (w *world) newStates() *reported.Checker {
 		config.Tell = w.journal.TellOf
 	}
 	return reported.New(config)
+}
+
+// concludeStates also notes servers that could report: they have a leader, are written in Go, and lack a known Raft library.
+func (w *world) concludeStates(c *evidence.Counts) {
+	mayHaveOwnRaft := func(n *node) bool { return n.binary().Binary == "" && len(n.binary().Raft) == 0 }
+	if !anyReportsStates(w.programs) && c.ManyServers > 0 && c.HadLeader > 0 {
+		c.States.Unable = evidence.One(slices.ContainsFunc(w.servers(), mayHaveOwnRaft))
+	}
+	w.states.Conclude(c)
 }
 
 // watchStates lets a new process of a server report.

@@ -45,7 +45,7 @@ type Option func(*Raft)
 // StoresLater is the option for a Raft that may release its lock before it has stored a change, and responds only after that.
 func StoresLater(r *Raft) { r.storesLater = true }
 
-// Group is the option for real servers that have several Rafts. Those with the same name form a cluster.
+// Group is the option for servers that have several Rafts, or that form several clusters. Rafts with the same name form a cluster.
 func Group(name string) Option { return func(r *Raft) { r.group = name } }
 
 // Part is a part of the state that a write covers.
@@ -149,7 +149,7 @@ func (c Cluster) Use() {
 }
 
 // Crash says that the test crashes a server of the goroutine's cluster. Call it before the test copies the disk of that server, or
-// stops it. The old instance may go on running, but breaks no rule any more.
+// stops it. The old instance may go on running, but breaks no rule any more. That holds for its Rafts in all groups.
 func Crash(id interface{}) { send(isCrash, 0, func(m message) message { return m.text(nameOf(id)) }) }
 
 // Wipe is Crash for a server whose next instance gets an empty or a corrupted disk.
