@@ -38,15 +38,35 @@ func (s *Story) MessageSent(n *Server, m *raft.Message) {
 		}
 		s.leadershipConfirmed(n)
 		s.addClause(n.Proc, as(kind.GaveReadIndex, "peer", peer, "index", m.Index), "gives %s the read index %s", to, s.log(n.Proc).indexText(m.Index, m.Index))
-	case raft.MsgAppResp:
-		if m.Reject && m.Term == n.Status.Term && n.Status.Lead == m.To {
-			why := ""
-			if s.received[n.ID-1].misfits[misfit{leader: m.To, index: m.Index}] {
-				why = ": the entry before it is missing or differs"
-			}
-			s.addClause(n.Proc, as(kind.RefusedAppend, "peer", peer, "term", m.Term), "refuses an append of n%d%s", m.To, why)
-		}
+	case raft.MsgAppResp, raft.MsgSnapResp:
+		s.requestAnswered(n, m)
 	}
+}
+
+// requestAnswered tells a refusal of an append or a snapshot, unless its sender is of an earlier term.
+func (s *Story) requestAnswered(n *Server, m *raft.Message) {
+	r := &s.received[n.ID-1]
+	asked, has := r.requests[m.To]
+	if has {
+		asked.isAnswered = true
+		r.requests[m.To] = asked
+	}
+	if !m.Reject || m.Term != n.Status.Term || n.Status.Lead != m.To && asked.last.term != m.Term {
+		return
+	}
+	what, why := "an append", ""
+	switch {
+	case m.Type == raft.MsgSnapResp:
+		what = "a piece of a snapshot"
+	case asked.isMixed:
+		what = "an append or a snapshot"
+	case asked.last.kind == raft.MsgSnap:
+		what = "a snapshot"
+	case r.misfits[misfit{leader: m.To, index: m.Index}]:
+		why = ": the entry before it is missing or differs"
+	}
+	refusal := as(kind.RefusedAppend, "peer", sim.ProcID(m.To), "term", m.Term, "on", asked.last.String(), "end", entryName(n.Status.LastIndex, n.Status.LastTerm))
+	s.addClause(n.Proc, refusal, "refuses %s of n%d%s", what, m.To, why)
 }
 
 // appendSent gathers the receivers of the same entries, so that one clause names them all.

@@ -46,20 +46,36 @@ func (s *Story) EntryAppended(n *Server, e *raft.Entry) {
 
 // LogTruncated is called before the entries from index on are removed.
 func (s *Story) LogTruncated(n *Server, from uint64) {
-	if s == nil {
+	if s != nil {
+		s.removeFrom(n, from, s.justReceived(n))
+	}
+}
+
+// removeFrom tells a removal with the message that the server has handled for it. An append needs no mention: it is the usual one.
+func (s *Story) removeFrom(n *Server, from uint64, on arrival) {
+	log := s.log(n.Proc)
+	first, last, after := max(from, log.first), log.last(), ""
+	if from > last {
 		return
 	}
-	if log := s.log(n.Proc); from <= log.last() {
-		s.addClause(n.Proc, log.entriesAs(kind.Removed, max(from, log.first), log.last()).milestone(), "removes %s", log.contentText(max(from, log.first), log.last()))
-		log.truncate(from)
-		s.drawPending = true
+	if on.from != 0 && on.kind != raft.MsgApp {
+		after = ", after " + on.String()
 	}
+	removal := log.entriesAs(kind.Removed, first, last).with("entries", log.indexText(first, last), "on", on.String())
+	s.addClause(n.Proc, removal.milestone(), "removes %s%s", log.contentText(first, last), after)
+	log.truncate(from)
+	s.drawPending = true
 }
 
 func (s *Story) SnapshotInstalled(n *Server, index, term uint64) {
 	if s == nil {
 		return
 	}
+	on := s.received[n.ID-1].snapshot
+	if on.entry.Index != index { // the installation has waited for the disk, and another snapshot has arrived
+		on = arrival{}
+	}
+	s.removeFrom(n, max(index+1, s.log(n.Proc).first), on)
 	s.addClause(n.Proc, as(kind.Installed, "index", index, "term", term).milestone(), "installs a snapshot up to %d/t%d", index, term)
 	s.log(n.Proc).reset(index)
 	s.log(n.Proc).snapshot = index

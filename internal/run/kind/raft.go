@@ -20,10 +20,10 @@ const (
 	// Logs.
 	Appended      = "appended" // by the leader
 	Replicated    = "replicated"
-	Stored        = "stored" // by a follower
-	RefusedAppend = "refused-append"
-	Removed       = "removed"
-	Committed     = "committed" // by the first server that does
+	Stored        = "stored"         // by a follower
+	RefusedAppend = "refused-append" // also a snapshot; values: on (the leader's last request, in words), end (of the log, like 4/t1)
+	Removed       = "removed"        // a core adds entries (like 4-5/t1) and on (the message that it has handled, in words; may be "")
+	Committed     = "committed"      // by the first server that does
 	NotCommitted  = "not-committed"
 	Learned       = "learned" // that entries are committed
 	Applied       = "applied"

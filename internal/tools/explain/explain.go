@@ -79,6 +79,8 @@ type Explanation struct {
 	reports    *reports // nil unless a reported state breaks the rule
 	wholeNeeds []string // Needs of a Go test for TextOptions.All
 	channels   []string // of a Go test
+
+	removals, refusals []string // of a core; see entries.go
 }
 
 // Event is an action of a process, or a disturbance, at one point in virtual time.
@@ -176,6 +178,7 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 	h := newHistory(r, f)
 	e.Operations, e.Why = h.operations()
 	h.findPast()
+	h.leaveOutSkippedFaults()
 	h.findNumbers(e.Operations)
 	h.findNames(e.Operations)
 	e.odd, e.real, e.Names = h.findOdd(e.Operations, e.Shrunk), r.System == realServers, h.names
@@ -195,6 +198,7 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 	e.addDetails(h, last)
 	e.addReports(h)
 	e.addExcerpts(h)
+	e.removals, e.refusals = h.removals(), h.refusals()
 	if e.real {
 		e.Snapshots = h.snapshots(e.Operations)
 		e.SnapshotSteps = h.snapshotSteps

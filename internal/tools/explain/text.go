@@ -143,6 +143,8 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		e.writeFollowed(p)
 		return
 	}
+	p.list("Entries that servers removed", e.removals)
+	p.list("Requests that followers refused", e.refusals)
 	standstill, logs := e.Violation.Property == checker.Liveness || len(e.goroutines) > 0, e.real || hasLogs(e.Events)
 	if !standstill {
 		p.list("The stack", e.Stack)
