@@ -281,7 +281,7 @@ func builtinScenarios() []Scenario {
 		{Name: "calm", Doc: "no faults: delays, timeouts and operations vary", Make: makeCalm, Weight: 1},
 		{Name: "partitions", Doc: "messages are lost, duplicated, late and out of order; servers, groups and links are cut off", Make: makePartitions, apart: 1, Weight: 1},
 		{Name: "crashes", Doc: "messages are disturbed; servers crash and lose power, one at a time or all at once", Make: makeCrashes, apart: 2, Weight: 1},
-		{Name: "mixed", Doc: "each run has its own selection and rates of faults; half of the runs have a theme, such as received snapshots, small limits, or servers that return to a former role", Make: makeMixed, Theme: themeOfMixed, Weight: 32},
+		{Name: "mixed", Doc: "each run has its own selection and rates of faults; half of the runs have a theme, such as received snapshots, small limits, or servers that return to a former role", Make: sometimesQuiet(makeMixed), Theme: themeOfMixed, Weight: 32},
 		{Name: "routing", Doc: "mixed, with every way to find the leader (hints, forwarding, frontends, load balancers, asking all servers, a registry); leaders are cut off, and frontends, balancers and registries fail", Make: makeRouting, apart: 3, Weight: 1},
 		{Name: "membership", Doc: "a cluster grows from one server to five, replaces every member and shrinks to one, or changes its members at random while links are cut, under load and crashes", Make: makeMembership, apart: 4, Weight: 2},
 		{Name: "clocks", Doc: "mixed, with clocks that jump and run up to twice as fast; lease reads may be old, but no other rule may break", Make: makeClocks, apart: 5, Weight: 1},
@@ -292,7 +292,7 @@ func builtinScenarios() []Scenario {
 		{Name: "locks", Doc: "mixed, with a lock service instead of the map: clients hold locks, stall and crash while they hold them, and write with fencing tokens", Make: makeLocks, apart: 7, Application: workload.Lock{}, Weight: 1},
 		{Name: "harsh", Doc: "mixed, with more kinds of faults, such as servers that reach only some others", Make: makeHarsh, apart: 8, Weight: 1},
 		{Name: "limits", Doc: "mixed, with small limits, down to 1: servers accept, write, send and apply little at a time", Make: makeLimits, apart: 9, smallCommands: true, Weight: 1},
-		{Name: "harm", Doc: "short runs with faults that follow each other closely, so that a mistake of the servers soon gives clients a wrong response, or none", Make: makeHarm, apart: 10, Weight: 2},
+		{Name: "harm", Doc: "short runs with faults that follow each other closely, so that a mistake of the servers soon gives clients a wrong response, or none", Make: sometimesQuiet(makeHarm), apart: 10, Weight: 2},
 		{Name: "long-faults", Doc: "one or two faults that last for 24 to 48 election timeouts, so that the other servers must answer clients meanwhile", Make: makeLongFaults, apart: 11, ByName: true},
 		{Name: "canary", Doc: "disks report syncs that they did not make, and all servers lose power: every run is a violation, to test the reports", Make: makeCanary, Unsafe: true},
 	}, stories()...)

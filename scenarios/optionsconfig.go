@@ -74,7 +74,7 @@ func (c *Case) coreConfig(shared contract.Config, app workload.Application) worl
 			LeaseReads: o.Cluster.LeaseReads, MaxClockDriftPPM: o.Cluster.ClockDrift,
 		},
 		Transition: world.Transition(slices.Index(world.TransitionNames(), o.Cluster.Transition)), Impatient: o.Cluster.Impatient,
-		KeepDisks: o.Cluster.KeepDisks, RestartClients: o.Workload.Restart,
+		KeepDisks: o.Cluster.KeepDisks, RestartClients: o.Workload.Restart, QuietAfter: o.Workload.QuietAfter,
 		Spares: o.Cluster.Spares, Memberships: plan, ApplyDelay: o.Cluster.ApplyDelay, ChangeOptions: o.Cluster.ChangeOptions, StepCost: o.Cluster.StepCost, ApplyCost: o.Cluster.ApplyCost, Slowness: o.slowness(), EntryTime: o.entryTime(), Settle: o.Run.Settle, DecodeDisks: o.Run.DecodeDisks,
 		Server: server.Config{
 			SegmentBytes: int64(o.Cluster.SegmentBytes), SnapshotEntries: o.snapshotEntries(), SessionTTL: o.Cluster.SessionTTL,

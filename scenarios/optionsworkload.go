@@ -36,6 +36,7 @@ type Workload struct {
 	RetryDelay       time.Duration `toml:"retry_delay" doc:"pause of a client after a refusal that names no other server, at most attempt_timeout; 0s: an eighth of attempt_timeout"`
 	MaxRedirects     int           `toml:"max_redirects" doc:"most redirects that a client follows in a row without a pause; 0: the number of servers"`
 	Restart          sim.Ratio     `toml:"restart" doc:"probability that a client restarts with the same id after it has begun an operation"`
+	QuietAfter       time.Duration `toml:"quiet_after" doc:"steady writes stop at the first leader change from this time on, or else when the faults end, and members must catch up without them; 0s: never"`
 }
 
 // pauseMax is the longest time between two operations. Runs are not longer.
@@ -60,6 +61,8 @@ func (o *Options) validateWorkload() error {
 		return bad("workload.window", "%d: must be 1, because a client of the lock service sends one operation at a time", w.Window)
 	case w.Interval < 0 || w.Pause < 0:
 		return bad("workload.pause", "interval and pause must not be negative")
+	case w.QuietAfter < 0:
+		return bad("workload.quiet_after", "%v: must not be negative", w.QuietAfter)
 	case w.Interval > pauseMax:
 		return bad("workload.interval", "%v: must be at most %v", w.Interval, pauseMax)
 	case w.Pause > pauseMax:

@@ -81,9 +81,10 @@ type Result struct {
 	Own      []counters.OwnCount // counters of a protocol other than Raft
 	Fates    [256]sim.Count      // by purpose
 	Recorded []sim.Disturbance
-	Hits     []uint32         // by override of the case; 0: the override found no subject
-	Untried  contract.Untried // left out because the consensus core cannot do it
-	Output   []byte           // of Go tests, if the command wants it
+	Hits     []uint32            // by override of the case; 0: the override found no subject
+	Untried  contract.Untried    // left out because the consensus core cannot do it
+	Requests contract.RequestUse // of a core that declares its abilities
+	Output   []byte              // of Go tests, if the command wants it
 	// Evidence says what a run of real servers or of Go tests has tested.
 	Evidence evidence.Counts
 	// Logged has the templates of log lines of real servers, one on each line.
@@ -150,7 +151,7 @@ func newResult(o *contract.Outcome, whole time.Duration) (*Result, error) {
 	}
 	r := &Result{
 		Violations: o.Violations, Observed: o.Observed, Digest: o.Digest, Steps: o.Steps, Virtual: o.End, Stages: o.Judgement.Stages,
-		Counts: o.Counts, Own: o.Own, Fates: o.Fates, Recorded: o.Recorded, Hits: o.Hits, Untried: o.Untried, Evidence: o.Evidence, Logged: o.Logged,
+		Counts: o.Counts, Own: o.Own, Fates: o.Fates, Recorded: o.Recorded, Hits: o.Hits, Untried: o.Untried, Requests: o.Requests, Evidence: o.Evidence, Logged: o.Logged,
 		Open: o.Judgement.Inconclusive, Undecided: o.Judgement.Undecided, Exemptions: o.Exemptions,
 		InOrder: o.InOrder, EndedEarly: o.EndedEarly, Output: o.Output, Lines: o.Lines,
 	}

@@ -39,11 +39,17 @@ type Pace struct {
 // EventKinds are the kinds of events that a client handles.
 type EventKinds struct{ Message, Timer, Final uint8 }
 
+// gate is a Session that can keep an operation from beginning. The client then asks again after Pace.Walk.
+type gate interface {
+	Admits(client, seq uint64, read client.ReadKind) bool
+}
+
 // Client is one client process.
 type Client struct {
 	kernel  *sim.Kernel
 	network *network.Network
 	session Session
+	gate    gate // may be nil
 	core    tested
 	proc    sim.ProcID
 	id      uint64
@@ -113,6 +119,7 @@ func (c *Client) Reset(k *sim.Kernel, n *network.Network, s Session, proc sim.Pr
 		listed: c.listed[:0], waits: waits{commands: c.waits.commands[:0]}, tenure: tenure{ttl: pace.SessionTTL},
 		starts: starts{config: cfg, next: sim.Never, pending: c.starts.pending[:0]},
 	}
+	c.gate, _ = s.(gate)
 	c.conduct.reset(cfg, core.Client)
 	if cfg.Locate == client.LocateHints {
 		c.refresh = cfg.Refresh
@@ -390,8 +397,12 @@ func (c *Client) begin() {
 	if c.blocked = !c.core.CanBegin(read); c.blocked {
 		return
 	}
-	c.lastBegin, c.begun[read] = now, true
 	seq := c.core.earlier + c.core.NextSeq(read)
+	if c.gate != nil && !c.gate.Admits(c.id, seq, read) {
+		c.beginAt = now.Add(c.pace.Walk)
+		return
+	}
+	c.lastBegin, c.begun[read] = now, true
 	if c.final {
 		if c.finals == 0 {
 			c.write, c.owed = seq, [MaxFinals]uint64{}

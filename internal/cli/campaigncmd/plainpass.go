@@ -5,10 +5,12 @@ package campaigncmd
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/internal/cli/document"
 	"raftsim/internal/cli/layout"
 	"raftsim/internal/report/summary"
+	"raftsim/internal/run/contract"
 	"raftsim/internal/tools/campaign"
 	"raftsim/scenarios"
 )
@@ -53,4 +55,20 @@ func (a *app) addPlainPass(sum *summary.Summary, s *campaign.Summary) {
 	}
 	sum.Checked = fmt.Sprintf("Raft's safety rules at each step, durability, progress, and the linearizability of %s",
 		layout.Counted(counts["operations_judged"], "operation"))
+	if !a.Verbose() { // campaignNotes has it
+		sum.Notes = append(sum.Notes, requestNotes(s)...)
+	}
+}
+
+// requestNotes names the kinds of requests that the abilities of a core allow, and that no run has made.
+func requestNotes(s *campaign.Summary) []string {
+	var use contract.RequestUse
+	for i := range s.Totals {
+		use.Add(s.Totals[i].Requests)
+	}
+	names := use.NeverMade()
+	if names == nil {
+		return nil
+	}
+	return []string{"not tried: no run asked the core to " + strings.Join(names, "; to ")}
 }

@@ -135,7 +135,7 @@ func campaignNotes(s *campaign.Summary, silent silentFaults, f *campaignFlags, w
 	}
 	notes = slices.Concat(notes, timingNotes(s), stopNotes(s, f), f.night.countingNotes(s), f.night.hiddenNotes(s), f.night.replayNotes())
 	exempt := s.Exempt()
-	notes = slices.Concat(notes, document.UntriedNotes(s.Untried()), exempt.Lines(s.Runs), judgedShare(s), unfinishedNotes(s, warning))
+	notes = slices.Concat(notes, document.UntriedNotes(s.Untried()), requestNotes(s), exempt.Lines(s.Runs), judgedShare(s), unfinishedNotes(s, warning))
 	if r := &s.Refused; r.Count > 0 {
 		notes = append(notes, fmt.Sprintf("left out, because --set does not fit: %d of %s, first %s seed %s: %v", r.Count, layout.Counted(s.Runs+r.Count, "case"),
 			r.First.Scenario, scenarios.FormatSeed(r.First.Seed), r.First.Err))

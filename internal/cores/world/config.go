@@ -43,6 +43,8 @@ type Config struct {
 	Impatient   bool         // the operator asks for the next change while one is in progress
 	KeepDisks   bool         // former members return with their disks
 	Settle      bool         // the last membership must be reached in the liveness phase
+	// Above 0: the cluster becomes quiet at the first leader change from then on, or when the faults end (quiet.go).
+	QuietAfter time.Duration
 
 	Application workload.Application
 	// Session of the application, reused by later runs; nil for a new one.

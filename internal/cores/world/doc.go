@@ -13,6 +13,8 @@
 //  5. At the end, every member must run, and must have applied everything that was committed or be
 //     visibly catching up. With Config.EarlyEnd, the run ends as soon as all this has been shown.
 //
+// With Config.QuietAfter, the members must first catch up without steady writes, between steps 3 and 4 (quiet.go).
+//
 // A minority of the servers may stay down until half of the liveness phase is over (Config.Absent).
 // So the run shows that the other servers can agree without them. All servers return at once if the
 // membership was to change, or if a server has lost data or panicked: then the minority may be

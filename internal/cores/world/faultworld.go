@@ -136,6 +136,7 @@ func (n *node) reportEvents(st *raft.Status) {
 	event := faults.ChangeRequested
 	if st.Term != n.led.term {
 		event = faults.LeaderElected
+		n.world.quiet.elected()
 	}
 	n.led.term, n.led.conf = st.Term, st.ConfIndex
 	n.world.stage.Engine.Happened(event)
@@ -144,9 +145,10 @@ func (n *node) reportEvents(st *raft.Status) {
 // Transfer implements faults.World.
 func (w *World) Transfer(to sim.ProcID) bool {
 	n := w.server(w.Leader())
-	if n == nil || n.Paused() || w.lacks(w.abilities.Transfer, contract.UntriedTransfers) {
+	if w.lacks(w.abilities.Transfer, contract.UntriedTransfers) || n == nil || n.Paused() {
 		return false
 	}
+	n.noteTransfer(uint64(to))
 	n.watch.TransferWanted(uint64(to))
 	err := n.call(callTransfer, uint32(to), disk.Completion{})
 	n.watch.TransferDecided(err)

@@ -251,6 +251,7 @@ func (n *node) finishEvent() {
 // requestChange proposes the operator's change of the membership to this server. If the error is
 // nil, the change is in the log.
 func (n *node) requestChange() error {
+	n.noteChange(&n.world.operator.change)
 	n.watch.ChangeBegins()
 	n.watch.ChangeWanted(&n.world.operator.change)
 	err := n.call(callChange, 0, disk.Completion{})

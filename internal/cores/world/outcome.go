@@ -57,6 +57,7 @@ func (w *World) addCounts(o *contract.Outcome) {
 	o.Evidence.Outage = w.outages.meter.Longest(int64(o.End))
 	o.Fates, o.Recorded, o.Hits = w.stage.Disturbances(&w.setup)
 	o.Untried, o.Exemptions, o.Unanswered = w.untried, w.watch.Exemptions(), w.unanswered()
+	o.Requests = w.requestUse()
 }
 
 // unanswered names the first kind of operations of which no client has got an answer. Every run asks for

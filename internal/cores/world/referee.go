@@ -14,25 +14,35 @@ type referee struct {
 	stage.Referee
 	world  *World
 	absent faults.Side // the servers that it keeps down
+	end    sim.Time    // of the liveness phase
 }
 
-// flagEarly marks the deadlines at which the referee only looks whether the run may end early.
-const flagEarly = 1
+// These flags mark the events at which the referee only looks at the cluster.
+const (
+	flagEarly = 1 // may the run end early?
+	flagQuiet = 2 // have the members of a quiet cluster caught up?
+)
 
 // Deliver implements sim.Process.
 func (r *referee) Deliver(ev sim.Event) {
 	r.world.watch.EventStarted()
-	if ev.Flags == flagEarly {
+	switch ev.Flags {
+	case flagEarly:
 		r.tryEarlyEnd()
-		return
+	case flagQuiet:
+		r.lookAtQuietCluster()
+	default:
+		r.Referee.Deliver(ev)
 	}
-	r.Referee.Deliver(ev)
 }
 
 // Describe implements sim.Process.
 func (r *referee) Describe(ev sim.Event, dst []byte) []byte {
-	if ev.Flags == flagEarly {
+	switch ev.Flags {
+	case flagEarly:
 		return append(dst, "may the run end?"...)
+	case flagQuiet:
+		return append(dst, "have the members caught up?"...)
 	}
 	return r.Referee.Describe(ev, dst)
 }
@@ -63,13 +73,22 @@ func (r *referee) tryEarlyEnd() {
 // last two deadlines need.
 func (r *referee) scheduleEarlyEnd() {
 	c, k := &r.world.config, &r.world.stage.Kernel
-	if at := k.Now().Add(c.Raft.ElectionTimeout / 3); c.EarlyEnd && at > k.Now() && at < sim.Time(c.Window+c.Liveness-c.Raft.ElectionTimeout) {
-		k.ScheduleTimer(sim.Event{At: at, To: stage.RefereeProc, Kind: stage.EventDeadline, Flags: flagEarly})
+	if at := k.Now().Add(c.Raft.ElectionTimeout / 3); c.EarlyEnd && at > k.Now() && at < r.end.Add(-c.Raft.ElectionTimeout) {
+		r.scheduleLook(at, flagEarly)
 	}
 }
 
+func (r *referee) scheduleLook(at sim.Time, flags uint8) {
+	r.Run.Kernel.ScheduleTimer(sim.Event{At: at, To: stage.RefereeProc, Kind: stage.EventDeadline, Flags: flags})
+}
+
 // Deadline implements stage.Rules.
-func (r *referee) Deadline(number int) { r.world.watch.DeadlineReached(number) }
+func (r *referee) Deadline(number int) {
+	r.world.watch.DeadlineReached(number)
+	if k := &r.Run.Kernel; r.world.config.QuietAfter > 0 && k.Now() == r.end {
+		k.Stop() // World.Run has allowed for the longest quiet time
+	}
+}
 
 // EndFaults implements stage.Rules.
 func (r *referee) EndFaults() {
@@ -88,7 +107,20 @@ func (r *referee) EndFaults() {
 	if !w.config.Settle {
 		w.operator.stop()
 	}
+	if w.config.QuietAfter > 0 && r.absent == 0 { // absent servers cannot catch up
+		w.quiet.allowOneWrite()
+		r.lookAtQuietCluster()
+		return
+	}
+	r.beginLivenessPhase()
+}
+
+// beginLivenessPhase lets the clients begin their last operations, and schedules the deadlines.
+func (r *referee) beginLivenessPhase() {
+	w := r.world
+	w.quiet.end()
 	length := w.config.Liveness
+	r.end = w.stage.Kernel.Now().Add(length)
 	w.stage.BeginQuietEnd(length/2, length-w.config.Raft.ElectionTimeout, length)
 	r.scheduleEarlyEnd()
 }

@@ -3,6 +3,7 @@ package world
 import (
 	"raftsim/faults"
 	"raftsim/internal/run/contract"
+	"raftsim/internal/run/kind"
 	"raftsim/raft/client"
 	"raftsim/raft/server"
 	"raftsim/scenarios/workload"
@@ -11,7 +12,7 @@ import (
 // adapt leaves out what the core cannot do, and notes it. The operator and the faults ask the other
 // methods in this file when their time comes.
 func (w *World) adapt(c *Config) {
-	w.untried, w.lostFinalReads, w.abilities = 0, false, server.AllAbilities()
+	w.untried, w.requested, w.lostFinalReads, w.abilities = 0, 0, false, server.AllAbilities()
 	if c.NewCore != nil { // Abilities.ReusedIDs promises an empty disk
 		c.KeepDisks = false
 	}
@@ -48,18 +49,18 @@ func (w *World) adapt(c *Config) {
 // clientSession returns the session that the clients call.
 func (w *World) clientSession() workload.Session {
 	if w.abilities.LeaderReads && !w.abilities.ReadIndex {
-		return leaderReadSession{&w.outages}
+		return leaderReadSession{&w.quiet}
 	}
-	return &w.outages
+	return &w.quiet
 }
 
 // leaderReadSession sends to the leader the follower reads that adapt cannot remove: the final ones, and those of
 // a case's lines. Both kinds are linearizable, so the checks stay the same.
-type leaderReadSession struct{ *outageSession }
+type leaderReadSession struct{ *quietSession }
 
 // Read implements workload.Session.
 func (s leaderReadSession) Read(choice int64) client.ReadKind {
-	if kind := s.outageSession.Read(choice); kind != client.ReadFollower {
+	if kind := s.quietSession.Read(choice); kind != client.ReadFollower {
 		return kind
 	}
 	return client.ReadLeader
@@ -78,6 +79,7 @@ func (c *Config) lacks() faults.Lacks {
 func (w *World) lacks(ability bool, what contract.Untried) bool {
 	if !ability {
 		w.untried |= what
+		w.watch.Tell(kind.Told, "the run skips that: the core does not declare "+what.Names()[0], "skipped", 1)
 	}
 	return !ability
 }

@@ -33,9 +33,11 @@ type World struct {
 	disks            ledger.Ledger // finds damage that no server could notice
 	session          workload.Session
 	outages          outageSession
+	quiet            quietSession
 	applicationError *workload.ApplicationError // the application failed, so the run has no outcome
 	abilities        server.Abilities           // of the cores
 	untried          contract.Untried
+	requested        contract.Requests
 	lostFinalReads   bool    // because the core has no read index
 	nodes            []*node // by id - 1
 	clients          []*workload.Client
@@ -68,7 +70,11 @@ func (w *World) Run(v *sim.Vocabulary, c Config) (o *contract.Outcome, err error
 		return nil, err
 	}
 	w.start()
-	if err := w.stage.RunUntil(sim.Time(c.Window + c.Liveness)); err != nil {
+	latest := sim.Time(c.Window + c.Liveness)
+	if c.QuietAfter > 0 {
+		latest = latest.Add(c.Liveness)
+	}
+	if err := w.stage.RunUntil(latest); err != nil {
 		return nil, err
 	}
 	o = w.finish()
@@ -104,6 +110,7 @@ func (w *World) reset(v *sim.Vocabulary, c Config) error {
 	w.session, c.Tracer = w.watch.WrapForStory(w.session, c.Tracer)
 	w.session = watch.MeterSession(w.session, c.Meter, w.stage.Kernel.Now)
 	w.outages = outageSession{Session: w.session, kernel: &w.stage.Kernel}
+	w.quiet = quietSession{outageSession: &w.outages, world: w}
 	c.Network.Overdue = c.Raft.HeartbeatInterval
 	if c.Network.Checksum == nil {
 		c.Network.Checksum = checksum{}

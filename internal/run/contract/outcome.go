@@ -27,6 +27,7 @@ type Outcome struct {
 	Recorded []sim.Disturbance
 	Hits     []uint32 // by override
 	Untried  Untried  // left out because the core cannot do it
+	Requests RequestUse
 	// Exemptions says what the judges have left out or excused.
 	Exemptions checker.Exemptions
 	// Unanswered names operations of which clients got no answer in the whole run, such as "command";

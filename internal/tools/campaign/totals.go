@@ -14,16 +14,17 @@ import (
 
 // Totals has the sums of several runs. The zero value is ready to use.
 type Totals struct {
-	Runs    uint64
-	Failing uint64 // runs with a violation
-	Steps   uint64
-	Virtual uint64 // nanoseconds
-	Stages  workload.Stages
-	Counts  counters.Counts
-	Own     []counters.OwnCount // counters of another protocol; nil for Raft
-	Fates   [256]sim.Count      // by purpose
-	Untried contract.Untried    // left out because the consensus core cannot do it
-	Exempt  ExemptRuns
+	Runs     uint64
+	Failing  uint64 // runs with a violation
+	Steps    uint64
+	Virtual  uint64 // nanoseconds
+	Stages   workload.Stages
+	Counts   counters.Counts
+	Own      []counters.OwnCount // counters of another protocol; nil for Raft
+	Fates    [256]sim.Count      // by purpose
+	Untried  contract.Untried    // left out because the consensus core cannot do it
+	Requests contract.RequestUse
+	Exempt   ExemptRuns
 	// Evidence says what runs of real servers or of Go tests have tested.
 	Evidence evidence.Counts
 	// SecondRuns of Runs repeat a seed without some Go tests, as after a hang. In SecondFailures seeds, both runs fail.
@@ -34,7 +35,7 @@ type Totals struct {
 func (t *Totals) Add(r *scenarios.Result) {
 	t.Merge(&Totals{
 		Runs: 1, Steps: r.Steps, Virtual: uint64(r.Virtual), Stages: r.Stages, Counts: r.Counts, Own: r.Own, Fates: r.Fates, Untried: r.Untried,
-		Evidence: r.Evidence, Failing: evidence.One(r.Verdict == scenarios.Violation),
+		Requests: r.Requests, Evidence: r.Evidence, Failing: evidence.One(r.Verdict == scenarios.Violation),
 	})
 	t.Exempt.Add(r.Exemptions)
 }
@@ -52,6 +53,7 @@ func (t *Totals) Merge(other *Totals) {
 	t.Counts.Add(&other.Counts)
 	t.addOwn(other.Own)
 	t.Untried |= other.Untried
+	t.Requests.Add(other.Requests)
 	t.Exempt.merge(&other.Exempt)
 	t.Evidence.Add(&other.Evidence)
 	for i := range t.Fates {

@@ -30,7 +30,7 @@ func (j *Judge) DeadlineReached(number int) {
 		j.end.halfOver = true
 		j.judgeProgress()
 	case 2:
-		j.recordApplied()
+		j.RecordApplied()
 	default:
 		if j.Exemptions().Has(checker.ExemptSlowCatchUp) {
 			j.judgeWrites() // the first deadline may have been too soon after a voter had caught up
@@ -52,7 +52,7 @@ func (j *Judge) judgeProgress() {
 		case j.outdatedVotersStayAhead():
 			why = "; a voter in an old configuration stays ahead in terms of a voter that it does not know"
 		}
-		j.AddFinding(checker.Liveness, "no-leader", 0, fmt.Sprintf("no leader %v %s%s", j.Config.Liveness/2, j.Run.AfterFaults(), why))
+		j.AddFinding(checker.Liveness, "no-leader", 0, fmt.Sprintf("no leader %v %s%s", j.Run.Now().Sub(sim.Time(j.Config.Window)), j.Run.AfterFaults(), why))
 	}
 	j.judgeWrites()
 }
@@ -130,8 +130,8 @@ func (j *Judge) votersLackTheLog() bool {
 	return !slices.ContainsFunc(j.servers, isVoterWithLog) && slices.ContainsFunc(j.servers, hasLeft)
 }
 
-// recordApplied remembers how far every server has applied the log.
-func (j *Judge) recordApplied() {
+// RecordApplied remembers how far every server has applied the log.
+func (j *Judge) RecordApplied() {
 	j.end.applied, j.end.pieces, j.end.committed = j.end.applied[:0], j.end.pieces[:0], j.Checker.LedgerEnd()
 	for _, n := range j.servers {
 		j.end.applied = append(j.end.applied, n.AppliedIndex())
@@ -139,12 +139,9 @@ func (j *Judge) recordApplied() {
 	}
 }
 
-// judgeConvergence checks the end of a run: every member has applied everything that was committed,
-// or is still catching up. How long it takes to catch up depends on how far the faults left a
-// server behind and on how much a leader may send at once. So there is no bound on the whole, but
-// within one election timeout the server must have applied something.
+// judgeConvergence checks the end of a run.
 func (j *Judge) judgeConvergence() {
-	last, slow := j.Checker.LedgerEnd(), &j.Config.Slowness
+	slow := &j.Config.Slowness
 	isExcused := func() bool {
 		return j.excusesByLoss() || j.Exempt(checker.ExemptSlowLeader, slow.Leaders) || j.excusesBySnapshot()
 	}
@@ -153,6 +150,15 @@ func (j *Judge) judgeConvergence() {
 	}
 	j.judgeFinalReads()
 	j.judgeKnownMembers()
+	j.JudgeCatchUp()
+}
+
+// JudgeCatchUp checks that every member has applied everything that was committed, or is still
+// catching up. How long that takes depends on how far the faults left a server behind and on how much
+// a leader may send at once. So there is no bound on the whole, but the server must have applied
+// something since RecordApplied, one election timeout ago.
+func (j *Judge) JudgeCatchUp() {
+	last := j.Checker.LedgerEnd()
 	voters, learners := j.Run.Members()
 	for i, n := range j.servers {
 		if n.Host.GivenUp() || n.Host.DiskLost() || !(voters | learners).Has(n.Proc) {
@@ -246,7 +252,7 @@ func (j *Judge) judgeKnownMembers() {
 		return
 	}
 	voters, learners := j.Run.Members()
-	changed := sim.Time(j.Config.Window) // the faults ended then
+	changed := max(sim.Time(j.Config.Window), j.QuietUntil) // the last operations began then
 	for _, n := range j.servers {
 		if (voters | learners).Has(n.Proc) {
 			changed = max(changed, n.ConfiguredAt, n.CommittedAt, n.Steps.At) // a change can wait for a slow member

@@ -13,6 +13,9 @@ import (
 // Judge checks the progress of one run after another.
 type Judge struct {
 	*facts.Cluster
+	// QuietUntil is when the quiet time of the cluster has ended: sim.Never while it lasts, and 0 without one.
+	QuietUntil sim.Time
+
 	servers []*Server // by id - 1
 	fronts  []*Front
 
@@ -94,7 +97,7 @@ func (j *Judge) TimeIs(now sim.Time) {
 
 // EndedEarly is called instead of the last two deadlines.
 func (j *Judge) EndedEarly() {
-	j.recordApplied()
+	j.RecordApplied()
 	j.judgeConvergence()
 }
 

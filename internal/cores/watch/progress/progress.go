@@ -110,7 +110,8 @@ func (j *Judge) judgeWaits() {
 	if !j.Run.MembershipSettled() && j.votersChange() {
 		p.settled = now
 	}
-	if executed := len(j.Checker.Executions()); executed > p.executed {
+	// In a quiet cluster, no commands of other clients can show that the leader works.
+	if executed := len(j.Checker.Executions()); executed > p.executed || j.QuietUntil == sim.Never {
 		p.executed, p.served = executed, now
 	}
 	for len(p.waited) < len(j.Clients) {

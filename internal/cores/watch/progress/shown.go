@@ -27,7 +27,7 @@ func (j *Judge) AllShown() bool {
 	}
 	leader := j.leader()
 	voters, learners := j.Run.Members()
-	members, steady := voters|learners, max(sim.Time(j.Config.Window), leader.ElectedAt)
+	members, steady := voters|learners, max(sim.Time(j.Config.Window), j.QuietUntil, leader.ElectedAt)
 	for _, n := range j.servers {
 		if members.Has(n.Proc) || n.Host.Up() { // a former member may still disturb the others
 			steady = max(steady, leader.ReachesDamagedSince(n.Node), n.ConfiguredAt, n.CommittedAt)
