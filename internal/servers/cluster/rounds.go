@@ -296,7 +296,8 @@ func (r round) install() bool {
 	return r.show(victim, r.leader())
 }
 
-// shutDown lets the goroutines go on when the shutdown waits. The runtime releases those that are left just before the exit.
+// shutDown lets the goroutines go on when the shutdown waits. The runtime releases those that are left just before the exit, when
+// the server has closed its store. The count of the line says for how many moments the shutdown may take its course.
 func (r round) shutDown() bool {
 	victim := r.victim()
 	r.setRate(victim, 0)
@@ -310,14 +311,23 @@ func (r round) shutDown() bool {
 	r.beginPhase(victim, nemesis.Stopping)
 	n.terminate(time.Millisecond)
 	n.setAlarm()
+	unhinderedSince := r.Now()
 	r.wait(time.Duration(r.Times)*r.moment(), hasExited)
 	if r.holds.HasCaught() { // the rest of the server works on
 		r.offer(r.writeOf(1))
 		r.wait(r.timeout/2, hasExited)
 	}
 	r.holds.EndPhase()
+	if r.holds.HoldsAny(victim) {
+		unhinderedSince = r.Now()
+		if r.Has(nemesis.Waits) { // such a hold can be long, and must not use up the time for the exit
+			n.beginGrace()
+		}
+	}
 	r.goOn()
-	r.wait(grace(r.file), hasExited)
+	if r.wait(grace(r.file), hasExited) && !r.outlasted.Has(victim) {
+		r.nemesis.ShutDown(int(r.Now().Sub(unhinderedSince) / r.moment()))
+	}
 	r.wait(r.recovery(), func() bool { return r.Ready(victim) })
 	return victim != r.leader() || r.help(r.follower(), 0)
 }
