@@ -39,7 +39,7 @@ func addInitCluster(parent *cobra.Command) {
 	parent.Short = "Write a cluster.toml for your servers, or the jobs for CI"
 	parent.Long = "init cluster writes a cluster.toml, for your server or for a sample.\n\n" + strings.Replace(parent.Long, "Write", "init ci writes", 1)
 	var sample bool
-	var binary, language string
+	var binary, language, model string
 	cmd := &cobra.Command{
 		Use:   "cluster [FOLDER]",
 		Short: "Write a cluster.toml for your server, or for a sample",
@@ -48,6 +48,7 @@ packages there, the file names the likeliest server, and has clients for HTTP.
 Otherwise it names a sample server and a Go client, which run as they are.
 Both are in the module sim, which the command writes in either case.
 With --client python, the file names the client sim/client.py.
+With --model queue, it is for your own queue, and never for the sample.
 It also writes cluster.schema.json for your editor. It overwrites no file.`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {
@@ -67,6 +68,13 @@ It also writes cluster.schema.json for your editor. It overwrites no file.`,
 			} else if language != "go" {
 				return fmt.Errorf("--client %q: must be go or python; for other languages, see docs/reference/client-messages.md of raftsim", language)
 			}
+			switch {
+			case model == "queue" && !sample:
+				withOwn = forQueue(withOwn)
+				withSample = func(cmd *cobra.Command, folder string) error { return initOwn(cmd, folder, []string{"."}, withOwn) }
+			case model != "kv":
+				return fmt.Errorf("--model %q: must be kv, or queue without --sample; for another model, edit [workload] in the file", model)
+			}
 			if cmd.Flags().Changed("binary") {
 				return initBinary(cmd, folder, binary, withOwn)
 			}
@@ -79,6 +87,7 @@ It also writes cluster.schema.json for your editor. It overwrites no file.`,
 	cmd.Flags().BoolVar(&sample, "sample", false, "name the sample server, also in a module with a main package")
 	cmd.Flags().StringVar(&binary, "binary", "", "name this `PROGRAM`, a server that is not written in Go")
 	cmd.Flags().StringVar(&language, "client", "go", "the `LANGUAGE` of the client in sim: go or python")
+	cmd.Flags().StringVar(&model, "model", "kv", "the `MODEL` of your server: kv or queue")
 	cmd.MarkFlagsMutuallyExclusive("sample", "binary")
 	parent.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) {
 		refused := *f
@@ -133,6 +142,9 @@ func initOwn(cmd *cobra.Command, folder string, mains []string, write ownWriter)
 func writeOwn(cmd *cobra.Command, folder, server string, content []byte) error {
 	file, module := filepath.Join(folder, clusterfile.FileName), filepath.Join(folder, "sim")
 	if err := mustBeNew(file); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(folder, 0o777); err != nil {
 		return err
 	}
 	if err := os.WriteFile(file, content, 0o666); err != nil {

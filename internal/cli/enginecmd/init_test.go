@@ -33,6 +33,18 @@ func TestLikeliestServerComesFirst(t *testing.T) {
 	finds(".", "./cmd/kvd", "./cmd/a", "./other", "./cmd/kvctl")
 }
 
+func TestInitWritesAQueue(t *testing.T) {
+	enterModule(t, map[string]string{"cmd/node/main.go": mainFile})
+	for _, folder := range []string{".", "new"} {
+		simrun(t, cli.ExitPass, "init cluster --model queue "+folder, "run calm")
+		if plan := must(programs.LoadFile(folder)).Plan; !plan.Queue.HasAck() {
+			t.Errorf("%s: %+v", folder, plan)
+		}
+	}
+	simrun(t, cli.ExitUsage, "init cluster other --model queue --sample", "queue without --sample")
+	simrun(t, cli.ExitUsage, "init cluster other --model lock", "must be kv")
+}
+
 func TestInitNamesTheServerOfTheModule(t *testing.T) {
 	enterModule(t, map[string]string{"cmd/node/main.go": mainFile, "cmd/bench/main.go": mainFile, "cmd/node/sim/mine.txt": ""})
 	simrun(t, cli.ExitPass, "init cluster", "with the server ./cmd/node", "--cluster . run calm")

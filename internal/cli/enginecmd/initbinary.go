@@ -37,9 +37,6 @@ func initBinary(cmd *cobra.Command, folder, binary string, write ownWriter) erro
 			binary = "./" + binary
 		}
 	}
-	if err := os.MkdirAll(folder, 0o777); err != nil {
-		return err
-	}
 	const leads = `# leads = { log = "became leader" } # so that faults aim at the leader`
 	return write(cmd, folder, binary, fmt.Appendf(nil, ownFile, "binary", binary, further, leads))
 }

@@ -19,6 +19,8 @@ import (
 var (
 	//go:embed python/client.py
 	pythonClient []byte
+	//go:embed python/queueclient.py
+	pythonQueueClient []byte
 	// pythonLibrary is a copy from the module simclient. A test keeps it current.
 	//
 	//go:embed python/simclient.py.txt
@@ -71,11 +73,9 @@ func writePython(folder string, template []byte) error {
 	if err != nil {
 		return err
 	}
-	paragraphs := strings.Split(string(template), "\n\n")
-	for i, paragraph := range paragraphs {
-		if strings.Contains(paragraph, "\n[[client]]\n") {
-			paragraphs[i] = fmt.Sprintf(pythonTable, interpreter, standardLibrary)
-		}
+	text, program := withTable(string(template), "[[client]]", fmt.Sprintf(pythonTable, interpreter, standardLibrary)), pythonClient
+	if strings.Contains(text, queueModel) {
+		program = pythonQueueClient
 	}
 	file, sim := filepath.Join(folder, clusterfile.FileName), filepath.Join(folder, "sim")
 	client, library := filepath.Join(sim, "client.py"), filepath.Join(sim, "simclient.py")
@@ -85,7 +85,7 @@ func writePython(folder string, template []byte) error {
 	if err := os.MkdirAll(sim, 0o777); err != nil {
 		return err
 	}
-	for name, content := range map[string][]byte{file: []byte(strings.Join(paragraphs, "\n\n")), client: pythonClient, library: pythonLibrary} {
+	for name, content := range map[string][]byte{file: []byte(text), client: program, library: pythonLibrary} {
 		if err := os.WriteFile(name, content, 0o666); err != nil {
 			return err
 		}

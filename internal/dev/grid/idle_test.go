@@ -62,6 +62,10 @@ func idleRows(folder string) map[string]idleRow {
 			workload: "isolation = 'serializable'\noperations = { get = 1, put = 1, get-put = 20 }\nalways = ['get-put']",
 			weaker:   [2]string{"'serializable'", "'snapshot'"},
 		},
+		"queues": {
+			rule: "LIN/wrong-delivery", client: http + "enqueue = 'POST /enqueue?k=${key}&v=${value}'\ntake = { request = 'POST /take?k=${key}', json = '.' }",
+			workload: "model = 'queue'\nexactly_once = true", weaker: [2]string{"exactly_once", "#"},
+		},
 		"leases": {
 			rule: "LIN/lease-ended-early", client: http + "acquire = 'POST /acquire?k=${key}&v=${client}'\nrelease = 'POST /release?k=${key}&v=${client}'",
 			workload: "model = 'lock'\nttl = '100ms'", weaker: [2]string{"ttl = '100ms'", "ttl = '90ms'"},

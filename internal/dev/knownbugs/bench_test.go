@@ -25,7 +25,7 @@ func enterRoot(t *testing.T) {
 
 func TestEachPlantedBugDoesHarm(t *testing.T) {
 	enterRoot(t)
-	for _, s := range raftSuites() {
+	for _, s := range append(raftSuites(), must(selectSuites([]string{"queue"}))...) {
 		if len(s.bugs) == 1 {
 			continue // the case of leaseread tests the suite leases
 		}

@@ -37,6 +37,7 @@
 //   - hkv and ekv: 9 and 7 mistakes of applications on hashicorp/raft and on etcd's Raft, with their shipped settings. Each
 //     has a bugs.go in testdata.
 //   - hkv-advised and ekv-advised: the same, with the keys that the summary of a campaign advises.
+//   - queue: 4 mistakes of a queue on the classic server. testdata/classic/queue.go describes them.
 //
 // Name suites, or bugs like vote and library/vote. The bug "none" is the server without a planted bug.
 //

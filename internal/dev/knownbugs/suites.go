@@ -44,6 +44,7 @@ func applicationSuites() []suite {
 		{name: "ekv", file: "ekv/cluster.toml", bugs: ekv},
 		{name: "hkv-advised", file: "hkv/advised.toml", bugs: slices.Clone(hkv), hasDefects: true, inspects: true},
 		{name: "ekv-advised", file: "ekv/advised.toml", bugs: slices.Clone(ekv), inspects: true},
+		{name: "queue", file: "classic/queue.toml", bugs: []string{noBug, "inflight", "lastid", "quickack", "release"}},
 	}
 }
 

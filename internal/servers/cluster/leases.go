@@ -2,9 +2,9 @@ package cluster
 
 import "raftsim/internal/check/leases"
 
-// noteClocks tells the checker of leases how the clocks of the servers run from now on.
+// noteClocks tells the checkers of leases and queues how the clocks of the servers run from now on.
 func (w *world) noteClocks() {
-	if w.file.Plan.TTL == 0 {
+	if w.file.Plan.TTL == 0 && !w.file.Plan.IsQueue() {
 		return
 	}
 	var all []leases.Clock

@@ -187,6 +187,7 @@ func ownRules() []checker.Rule {
 		{Property: checker.ElectionSafety, Name: leaders.RuleTwoLeaders},
 		{Property: checker.Linearizability, Name: "not-linearizable"},
 		{Property: checker.Linearizability, Name: workplan.WrongPosition, Doc: "Each revision, offset, id or fencing token has one write, and they rise with real time; two responses contradict that."},
+		{Property: checker.Linearizability, Name: workplan.WrongDelivery, Doc: "A queue delivers only what clients have enqueued, nothing after its ack, and in order or once if cluster.toml says so; a take got another message."},
 		{Property: checker.Linearizability, Name: workplan.WrongWatch, Doc: "A watch gets each change from its start on, once and in order, and no other event."},
 		{Property: checker.Linearizability, Name: "dropped-took-effect", Doc: "An operation that its client reports as without effect has none; another operation saw its value."},
 		{Property: checker.Linearizability, Name: workplan.NotIsolated, Doc: "Transactions keep the isolation level of cluster.toml; their reads show an anomaly that it forbids."},

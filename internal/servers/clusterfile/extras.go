@@ -20,6 +20,7 @@ func (c *RequestClient) readExtras(t table, operation string, r *requests.Reques
 	c.readWatch(t, operation, r)
 	c.readTransaction(t, operation, r)
 	c.readPositions(t, operation, r)
+	c.checkQueue(t, operation, *r)
 }
 
 // sampleInputs returns the placeholders of requests.Inputs that the request for an operation can have, with sample values.

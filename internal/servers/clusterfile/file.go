@@ -161,6 +161,7 @@ func readFile(name string, t table, faults Faults) (*File, error) {
 	f.readWorkload(keyWorkload.read(t), modelOf(t), keyClients.read(t), operator)
 	f.readSteps(t)
 	f.readSnapshots(keySnapshots.read(t))
+	f.checkBulkQueues(keySnapshots.read(t))
 	if t.err == nil && f.Progress > 0 && f.Window < f.TimeToJudge() {
 		keyProgress.fail(keyFaults.read(t), "needs a window of at least %v, for itself and three timeouts of an operation: raise window", f.TimeToJudge())
 	}

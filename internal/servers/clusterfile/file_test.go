@@ -144,7 +144,7 @@ func TestMistakes(t *testing.T) {
 		{`window = "15s"`, `window = 15`, `in quotes, like "20s"`},
 		{`except = ["rot"]`, `except = ["rust"]`, "the faults are messages, partition"},
 		{`model = "ext4"`, `model = "zfs"`, `"posix" or "ext4"`},
-		{`model = "kv"`, `model = "queue"`, "register"},
+		{`model = "kv"`, `model = "stack"`, "register"},
 		{`[faults]`, `[fault]`, "the keys here are version"},
 	} {
 		text := sample(t)

@@ -132,6 +132,8 @@ func surroundings(set *keySet, d *declaration) (start, lastTable string) {
 		return top + master + goClient, "[workload]\nmodel = 'own'\noperations = { balance = 1, deposit = 1 }\n"
 	case keyTTL.declaration, keyAlwaysExpires.declaration:
 		return top + master + goClient, "[workload]\nmodel = 'lock'\nttl = '1s'\n"
+	case keyVisibility.declaration, keyOrdered.declaration, keyExactlyOnce.declaration, keyBatch.declaration:
+		return top + master + goClient, "[workload]\nmodel = 'queue'\nvisibility_timeout = '1s'\n"
 	case keyCreate.declaration:
 		return whole, "[[client]]\nhttp = 1\noperations = ['cas']\ncas = 'PUT /${key}/${old}/${value}'\n"
 	case keyLeadsWith.declaration:

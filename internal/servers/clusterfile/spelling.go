@@ -31,7 +31,7 @@ var laterFields = []string{
 	"Plan.Isolation", "Plan.WatchesSkip", "Role.LeadsTerm", "Role.LeadsWith",
 	"Table.Extended", "Request.Extras", "Verb.Optional", "Plan.Positions", "ClientKind.Positions", "ClientKind.Scanned",
 	"File.MaxDown", "Plan.WatchesRepeat", "Plan.currentReads", "Plan.writes", "Role.Except", "Role.User", "Verb.Sorts",
-	"Role.NoFailover", "Role.NoLeader",
+	"Role.NoFailover", "Role.NoLeader", "Plan.Queue",
 }
 
 // formerFields has the texts of deleted fields, by the field that followed them.

@@ -15,7 +15,7 @@ var (
 		example: `"snapshot"`, otherwise: "`\"strict-serializable\"`",
 	})
 	keyRowValue = declare(extraKeys, "row_value", aTrimmedText(), about{
-		doc:     "Only for `scan`: the field of each row that has the value.",
+		doc:     "Only for `scan` and `take`: the field of each row that has the value.",
 		example: `"value"`, otherwise: "the whole row",
 	})
 	keyRowKey = declare(extraKeys, "row_key", aTrimmedText(), about{
@@ -60,8 +60,8 @@ func (c *RequestClient) readTransaction(t table, operation string, r *requests.R
 	switch {
 	case is(workplan.Txn):
 		keyRequest.fail(t, "txn needs a client program: write the requests scan, put-both and get-put")
-	case keyRowValue.in(t) && !is(workplan.Scan):
-		keyRowValue.fail(t, "is only for the operation scan of the model kv: remove it")
+	case keyRowValue.in(t) && !is(workplan.Scan) && (r.Result != requests.Messages || keyRowKey.in(t)):
+		keyRowValue.fail(t, "is only for the operation scan of the model kv, and without row_key for take: remove it")
 	case keyRowKey.in(t) && r.Extras.RowValue == "":
 		keyRowKey.fail(t, `needs the field with the value too, like row_value = "value"`)
 	case !c.GRPC || !r.Extras.ReadsInTransaction:

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/servers/workplan"
 )
 
-var builtInModels = []string{"kv", "register", "lock", "log", "set"}
+var builtInModels = []string{"kv", "register", "lock", "log", "set", "queue"}
 
 var (
 	workloadKeys = new(keySet)
@@ -160,7 +160,7 @@ func (f *File) readWorkload(t table, model string, clients []table, operator []w
 		Model: model, Reads: readsOf(t), Operations: operations, Unjudged: keyUnjudged.read(t), Final: keyFinal.read(t),
 		CurrentReads: keyCurrentReads.read(t), Writes: keyWrites.read(t),
 		Keys: int(keyKeys.read(t)), Pause: keyPause.read(t), Timeout: keyOperationTimeout.read(t),
-		TTL: keyTTL.read(t), AlwaysExpires: keyAlwaysExpires.read(t),
+		TTL: keyTTL.read(t), AlwaysExpires: keyAlwaysExpires.read(t), Queue: readQueue(t),
 		Milestones: keyMilestones.read(t), IgnoredAssertions: keyIgnoredAssertions.read(t),
 		Isolation:    strings.ToLower(strings.TrimSpace(keyIsolation.read(t))),
 		Positions:    strings.ToLower(strings.TrimSpace(keyPositions.read(t))),

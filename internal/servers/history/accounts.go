@@ -42,7 +42,7 @@ func (o *Operation) account() checker.Account {
 	switch o.Verb.Does {
 	case workplan.Reads:
 		a.Verb, answer = "read", orNil(o.Seen)
-	case workplan.ReadsLog:
+	case workplan.ReadsLog, workplan.Takes:
 		if list := make([]any, len(o.List)); len(list) > 0 {
 			for i, v := range o.List {
 				list[i] = v
@@ -53,7 +53,7 @@ func (o *Operation) account() checker.Account {
 		a.Verb, asked, answer = "write", o.Value, o.Value
 	case workplan.Deletes:
 		a.Verb = "write"
-	case workplan.Appends:
+	case workplan.Appends, workplan.Enqueues, workplan.Acks:
 		asked, answer = o.Value, o.Value
 	case workplan.Swaps:
 		asked = []any{orNil(o.Old), o.Value}

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"time"
 
 	"raftsim/internal/check/leases"
@@ -34,9 +35,9 @@ func (log *Log) SetClocks(servers []leases.Clock) {
 	log.clocks = append(log.clocks, leases.Period{Since: log.Now(), Servers: servers})
 }
 
-// EarliestEnd returns the first time at which the clock of some server lets a lease expire.
+// EarliestEnd returns the first time at which the clock of some server lets a lease expire, or the visibility timeout of a take.
 func (log *Log) EarliestEnd(lease *Operation) sim.Time {
-	return log.clocks.EarliestEnd(lease.Began, log.Plan.TTL)
+	return log.clocks.EarliestEnd(lease.Began, cmp.Or(log.Plan.TTL, log.Plan.Queue.Visibility))
 }
 
 // ClockLag returns how far the clocks of the servers can have fallen behind between two times.

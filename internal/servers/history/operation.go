@@ -52,8 +52,8 @@ type Operation struct {
 	Response string          // as the built-in client got it
 	Answer   json.RawMessage
 	Seen     string   // the answer of reads
-	List     []string // of ReadsLog
-	Did      bool     // of swaps, acquires and releases
+	List     []string // of ReadsLog and Takes
+	Did      bool     // of swaps, acquires, releases and acks
 
 	transaction
 	Whole    *Operation // the transaction that it is a part of, or nil
@@ -81,7 +81,7 @@ func (o *Operation) What() string {
 	}
 	text := WithKey(o.Name, o.Key)
 	switch o.Verb.Does {
-	case workplan.Writes, workplan.Appends:
+	case workplan.Writes, workplan.Appends, workplan.Enqueues, workplan.Acks:
 		return text + " " + recorded.Show(content(o.Value))
 	case workplan.Swaps:
 		return fmt.Sprintf("%s from %s to %s", text, recorded.Show(content(o.Old)), recorded.Show(content(o.Value)))
@@ -114,7 +114,13 @@ func (o *Operation) TakeAnswer(answer []byte) (needs string) {
 		} else if o.Verb.Sorts {
 			slices.Sort(o.List)
 		}
-	case workplan.Swaps, workplan.Acquires, workplan.Releases, workplan.Renews:
+	case workplan.Takes:
+		o.List = make([]string, 1)
+		if json.Unmarshal(o.Answer, &o.List[0]) != nil && json.Unmarshal(o.Answer, &o.List) != nil {
+			return "a message as a string, several as a []string, or nil if there is none"
+		}
+		o.List = slices.DeleteFunc(o.List, func(value string) bool { return value == "" })
+	case workplan.Swaps, workplan.Acquires, workplan.Releases, workplan.Renews, workplan.Acks:
 		if string(o.Answer) == "null" || json.Unmarshal(o.Answer, &o.Did) != nil {
 			return "a bool that says whether it took effect"
 		}
@@ -130,9 +136,11 @@ func (o *Operation) AnswerText() string {
 	switch does := o.Verb.Does; {
 	case does == workplan.Reads:
 		return recorded.Show(content(o.Seen))
-	case does == workplan.ReadsLog && len(o.List) > 6:
+	case len(o.List) > 6:
 		return fmt.Sprintf("[%s ... %s] (%d values)", o.List[0], strings.Join(o.List[len(o.List)-4:], " "), len(o.List))
-	case does == workplan.ReadsLog:
+	case does == workplan.Takes && len(o.List) == 0:
+		return "nothing"
+	case does == workplan.ReadsLog, does == workplan.Takes:
 		return fmt.Sprint(o.List)
 	case o.Refused():
 		return "refused"
@@ -144,7 +152,7 @@ func (o *Operation) AnswerText() string {
 
 // Refused reports whether the response says that the condition of the operation did not hold.
 func (o *Operation) Refused() bool {
-	hasCondition := o.Verb.Does == workplan.Swaps || o.asksForLease() || o.Verb.Does == workplan.Releases
+	hasCondition := o.Verb.Does == workplan.Swaps || o.asksForLease() || o.Verb.Does == workplan.Releases || o.Verb.Does == workplan.Acks
 	return o.Outcome == Answered && !o.Did && hasCondition
 }
 
@@ -155,7 +163,7 @@ func (o *Operation) IsRead() bool {
 
 // Written returns the value that the operation writes or appends if it takes effect, or "".
 func (o *Operation) Written() string {
-	if does := o.Verb.Does; does == workplan.Writes || does == workplan.Swaps || does == workplan.Appends {
+	if does := o.Verb.Does; does == workplan.Writes || does == workplan.Swaps || does == workplan.Appends || does == workplan.Enqueues {
 		return o.Value
 	}
 	return ""
@@ -317,5 +325,6 @@ func WithAdvice(advice string) string {
 // MayBeHiddenBy reports whether another operation may have changed the key after this write, and has left no value of its own.
 func (o *Operation) MayBeHiddenBy(other *Operation) bool {
 	mayFollow := other.Outcome == Unknown || other.Outcome == Answered && other.Return > o.Call
-	return mayFollow && (other.Verb.IsTransaction() || other.KeyNumber == o.KeyNumber && other.Verb.Does == workplan.Deletes)
+	removes := other.Verb.Does == workplan.Deletes || other.Verb.Does == workplan.Takes
+	return mayFollow && (other.Verb.IsTransaction() || other.KeyNumber == o.KeyNumber && removes)
 }

@@ -1,6 +1,6 @@
 // Package judge checks the history of the clients of real servers, and names each wrong response by its harm. It drives no client.
 //
-// [Keys] checks single keys. [Transactions], [Leases], [Positions] and [Watches] follow in this order. Each adds to one [Verdict],
+// [Keys] checks single keys. [Queue], [Transactions], [Leases], [Positions] and [Watches] follow in this order. Each adds to one [Verdict],
 // and leaves out what the earlier violations explain.
 package judge
 

@@ -21,7 +21,8 @@ const WriteLost = "write-lost"
 func (ch *Keys) Judge(j *Verdict, ofRounds []checker.Violation) {
 	parts := ch.with(ch.InParts())
 	ops := parts.History
-	if ch.Plan.TTL > 0 || ch.Plan.Model == workplan.SetModel { // Leases checks locks that expire, and judgeKeys checks sets
+	needsNoSearch := ch.Plan.Model == workplan.SetModel || ch.Plan.IsQueue() // judgeKeys checks sets, and Queue checks queues
+	if ch.Plan.TTL > 0 || needsNoSearch {                                    // Leases checks locks that expire
 		ops = nil
 	}
 	found, err := historyOf(ops, ch.Plan.Weak()).Judge(ch.budget())
@@ -30,7 +31,7 @@ func (ch *Keys) Judge(j *Verdict, ofRounds []checker.Violation) {
 		return
 	}
 	j.Stages = workload.Stages{Parts: uint64(found.Keys), OperationsJudged: uint64(found.Operations), PorcupineSteps: found.Steps}
-	if ch.Plan.Model == workplan.SetModel {
+	if needsNoSearch {
 		j.Stages = workload.Stages{Parts: uint64(len(ch.KeyNames())), OperationsJudged: uint64(len(historyOf(ch.History, false).Operations))}
 	}
 	harms, undecided := parts.judgeKeys(found, j)

@@ -14,7 +14,7 @@ import (
 
 var needsOfHolders = needs{
 	needsAll: []string{"aimed", "partition", "power"},
-	suits:    func(f *clusterfile.File) bool { return canElect(f) && f.Plan.WritesValues() && !f.LogsGroups() },
+	suits:    func(f *clusterfile.File) bool { return canElect(f) && f.Plan.HasValues() && !f.LogsGroups() },
 }
 
 // planTakeHolders proposes that line for the rest of the run.

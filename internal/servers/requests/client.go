@@ -47,8 +47,9 @@ type client struct {
 	isSimulated   bool        // it can send notes
 	countCuts     func() int  // see TopicCuts; nil outside of the simulator
 	caller        Caller
-	versions      map[string]string // by value
-	readsVersions bool              // an answer to a read has had the field of the key version
+	versions      map[string]string    // by value
+	readsVersions bool                 // an answer to a read has had the field of the key version
+	taken         map[string]*delivery // by value
 	operating     operating
 	final         bool                               // the faults have ended
 	order         func(action string, server Server) // tells the simulator what an operator does to a machine
@@ -77,6 +78,8 @@ func (c *client) carryOut(op operation, deadline time.Time) report {
 		end := c.operate(op, deadline)
 		end.Operator, end.Attempts = true, c.operating.attempts
 		return end
+	case c.taken[op.Value] != nil:
+		return c.acknowledge(op, deadline)
 	case op.Name == "cas" && op.Old == "" && c.Create != nil:
 		return c.ask(*c.Create, op, deadline)
 	case op.Name == "cas" && c.Operations["cas"].HasVersion():
@@ -182,6 +185,9 @@ func (c *client) conclude(r Request, op operation, server string, a answer, mean
 // result is Request.result. Once reads work, a success that lacks its field and names no error counts as a value. The
 // model then sees that a server has lost or damaged it.
 func (c *client) result(r Request, op operation, a answer, means Meaning) (result any, advice string) {
+	if r.Result == Messages {
+		return c.messagesIn(r, a, means)
+	}
 	result, advice = r.result(a, means)
 	switch {
 	case !op.isRead(), advice == "" && means != Success:

@@ -14,7 +14,7 @@ import (
 type Extras struct {
 	Events             *EventFields `json:",omitempty"` // of a watch
 	ReadsInTransaction bool         `json:",omitempty"` // it is a scan or a get-put
-	RowKey, RowValue   string       `json:",omitempty"` // paths in each row of a scan
+	RowKey, RowValue   string       `json:",omitempty"` // paths in each row of a scan or a take
 
 	// Position and CurrentPosition say where the response has these numbers: see answer.numberAt.
 	Position, CurrentPosition string `json:",omitempty"`

@@ -86,7 +86,8 @@ type operation struct {
 	settings, values map[string]string
 	version          string // of Old
 	inputs           Inputs
-	stream           *stream // of a watch
+	stream           *stream   // of a watch
+	delivery         *delivery // of an ack
 }
 
 func (op operation) isRead() bool { return op.Name == "get" || op.Name == "read" }
@@ -105,6 +106,10 @@ func (op operation) fill(text string, escape func(string) string) (string, error
 		}
 		if value, known := op.settings[strings.ToLower(rest)]; known && word == "setting" {
 			return escape(value), nil
+		}
+		if word == Receipt && op.delivery != nil {
+			value, err := op.delivery.field(rest)
+			return escape(value), err
 		}
 		if word == "base64" {
 			plain, err := op.fill(rest, asItIs)

@@ -21,23 +21,28 @@ func (r Request) notePositions(op operation, end *report) {
 	}
 }
 
-// numberAt returns the number at a place, or nil. The place is a header, a path in JSON, or "." for the whole response.
-// In a response that is not JSON, such as an array of Redis, it can be the number of a line, from 0.
+// numberAt returns the number at a place, or nil.
 func (a answer) numberAt(place string) *uint64 {
-	if name, isHeader := strings.CutPrefix(place, HeaderPrefix); isHeader {
-		return numberIn(strings.TrimPrefix(a.header.Get(strings.TrimSpace(name)), "W/"))
+	return numberIn(strings.TrimPrefix(a.textAt(place), "W/"))
+}
+
+// textAt returns the text at a place, or "". The place is a header, a path in JSON, or "." for the whole response.
+// In a response that is not JSON, such as an array of Redis, it can be the number of a line, from 0.
+func (a answer) textAt(place string) string {
+	if name, isHeader := strings.CutPrefix(place, HeaderPrefix); isHeader && a.header != nil {
+		return a.header.Get(strings.TrimSpace(name))
 	}
 	if place == "." {
-		return numberIn(a.text)
+		return a.text
 	}
 	if texts, _ := valuesAt(a.text, place); len(texts) == 1 {
-		return numberIn(texts[0])
+		return texts[0]
 	}
 	lines := strings.Split(a.text, "\n")
 	if at, err := strconv.ParseUint(place, 10, 16); err == nil && int(at) < len(lines) {
-		return numberIn(lines[at])
+		return lines[at]
 	}
-	return nil
+	return ""
 }
 
 // numberIn reads a decimal number, which may be in quotes. It returns nil for any other text.

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-//go:embed extras.go multi.go note.go note_linux.go positions.go
+//go:embed extras.go multi.go note.go note_linux.go positions.go queues.go
 //go:embed answer.go client.go grpc.go http.go operator.go placeholders.go redirect.go redis.go run.go step.go table.go usual.go versions.go
 //go:embed advice.go bulk.go encodings.go framing.go sse.go streams.go transactions.go watches.go
 var files embed.FS

@@ -67,7 +67,8 @@ const (
 	Removal        // nothing, and a missing key is a success
 	Value
 	List
-	Truth // whether it took effect
+	Truth    // whether it took effect
+	Messages // of a queue
 )
 
 // Rule gives a meaning to the answers with a status of HTTP or gRPC, or with a part of text.

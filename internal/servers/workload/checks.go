@@ -31,6 +31,7 @@ func checkKinds() []checkKind {
 	}
 	return []checkKind{
 		{name: "keys", rules: ofKeys, start: newKeyCheck},
+		{name: "queues", rules: evidence.Rules{"LIN/" + workplan.WrongDelivery}, start: newQueueCheck},
 		{name: "transactions", rules: evidence.Rules{"LIN/" + workplan.NotIsolated, "LIN/" + workplan.WrongListing}, start: newTransactionCheck},
 		{name: "leases", rules: evidence.Rules{"LIN/" + workplan.LeaseEndedEarly, "LIVE/" + workplan.LeaseNeverEnds}, start: newLeaseCheck},
 		{name: "positions", rules: evidence.Rules{"LIN/" + workplan.WrongPosition}, start: newPositionCheck},
@@ -110,7 +111,7 @@ func (w *Workload) startChecks() {
 		w.checks = append(w.checks, k.start(idleCheck{w.runState}, w.checks))
 	}
 	w.Keys, w.Positions = checkOf[*keyCheck](w.checks), checkOf[*positionCheck](w.checks)
-	w.Bulk = checkOf[*bulkCheck](w.checks).writers
+	w.Bulk, w.Queues = checkOf[*bulkCheck](w.checks).writers, checkOf[*queueCheck](w.checks)
 	w.Replicas, w.Progress, w.Own = checkOf[*replicaCheck](w.checks), checkOf[*progressCheck](w.checks), checkOf[*ownCheck](w.checks)
 }
 

@@ -86,6 +86,9 @@ func (c *client) debt() (rule, text string) {
 	if !w.serves {
 		return "no-progress", "no client has had an answer"
 	}
+	if d := &w.Queues.drain; c == d.client {
+		return "no-final-reads", fmt.Sprintf("c%d has not drained k%d%s", c.id, c.next.Key, d.lastError)
+	}
 	rule = "no-progress"
 	if c.paid > 0 && c.next.Verb == w.Plan.Final[0] {
 		rule = "no-final-reads"

@@ -52,7 +52,7 @@ func (ch *keyCheck) planFinal(c *client, part finalPart) bool {
 	}
 	// An operation that only gets errors has an unknown outcome each time, so the model would accept it.
 	for at := range ch.Plan.Verbs {
-		if o := ch.NeverAnswered(at); o != nil && o.ClientID == c.id && o.Verb.Does != workplan.Unjudged {
+		if o := ch.NeverAnswered(at); o != nil && o.ClientID == c.id && o.Verb.Does != workplan.Unjudged && o.Verb.Does != workplan.Acks {
 			c.next = c.inTurn(at, c.keyToRepeat(o), 0)
 			return true
 		}
@@ -71,7 +71,7 @@ func (ch *keyCheck) judge(j *verdicts) {
 
 // demandFinalReads takes the verdict from a run that lacks the final read of a set, also if an exemption excuses the servers.
 func (ch *keyCheck) demandFinalReads() {
-	isOver := ch.serves && ch.final && (ch.owing() == nil || ch.Now() >= ch.finalAt.Add(ch.config.Recovery))
+	isOver := ch.hasHadLastPhase()
 	for key := range ch.config.Keys {
 		if isOver && !slices.ContainsFunc(ch.History, func(o *history.Operation) bool { return o.Final && o.KeyNumber == key && o.IsRead() }) {
 			ch.cutOff = cmp.Or(ch.cutOff, fmt.Sprintf("no final read of the set k%d got a response, so a lost element would not show", key))

@@ -67,6 +67,11 @@ func (run *runState) owing() *client {
 	return nil
 }
 
+// hasHadLastPhase reports whether the clients have ended their final operations, or have had all their time for them.
+func (run *runState) hasHadLastPhase() bool {
+	return run.serves && run.final && (run.owing() == nil || run.Now() >= run.finalAt.Add(run.config.Recovery))
+}
+
 // Mistake says how a program misuses package simclient, or is nil. The workload has then ended the run,
 // which has no outcome.
 func (run *runState) Mistake() error { return run.mistake }

@@ -80,7 +80,7 @@ func (c *client) drawInVolley(words *sim.Words, chosen workplan.Choice) sim.Valu
 	} else if verb == read && words.Below(4) != 0 {
 		verb = w.Plan.FirstWrite()
 	}
-	if w.Plan.WritesValues() && w.Plan.Chooses(c.kind, verb) {
+	if w.Plan.HasValues() && w.Plan.Chooses(c.kind, verb) {
 		chosen.Verb = verb
 	}
 	return sim.Value{N: chosen.Number(), At: at}
@@ -95,7 +95,7 @@ func (w *Workload) busyKeyAt(at int64) int {
 
 // noteVolley takes an answer.
 func (w *Workload) noteVolley(o *history.Operation) {
-	if w.config.Beat == 0 || w.Plan.WritesValues() && o.Verb != &w.Plan.Verbs[w.Plan.Final[0]] {
+	if w.config.Beat == 0 || w.Plan.HasValues() && o.Verb != &w.Plan.Verbs[w.Plan.Final[0]] {
 		return
 	}
 	if w.readAt == nil {

@@ -29,7 +29,7 @@ func (w *Workload) planOnceKeys() {
 		count = 1
 	}
 	keysRest := c.Beat > 0 && !w.Plan.Weak()
-	if !w.Plan.WritesValues() || c.Control || keysRest {
+	if !w.Plan.HasValues() || c.Control || keysRest {
 		count = 0
 	}
 	if w.Plan.HasTransactions() {
@@ -70,6 +70,7 @@ func (w *Workload) sparingOnceKeys(v sim.Value) sim.Value {
 	chosen := workplan.ChoiceOf(v.N)
 	switch does := w.Plan.Verbs[chosen.Verb].Does; {
 	case chosen.Key < w.busyKeys(), does == workplan.Unjudged, does == workplan.Reads, does == workplan.ReadsLog:
+	case does == workplan.Enqueues, does == workplan.Acks: // only a take could cover a loss in a queue
 	case w.busyKeys() == 0:
 		chosen.Verb = w.Plan.Final[0]
 	default:

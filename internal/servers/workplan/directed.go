@@ -17,10 +17,10 @@ func (p *Plan) VerbsFor(isWrite bool) []int {
 }
 
 // HasCurrentReads reports whether an operation is known to return the newest value.
-func (p *Plan) HasCurrentReads() bool { return p.currentReads != nil || p.WritesValues() && !p.Weak() }
+func (p *Plan) HasCurrentReads() bool { return p.currentReads != nil || p.HasValues() && !p.Weak() }
 
 // HasWrites reports whether an operation is known to change its key.
-func (p *Plan) HasWrites() bool { return p.writes != nil || p.WritesValues() }
+func (p *Plan) HasWrites() bool { return p.writes != nil || p.HasValues() }
 
 // HasOwnModel reports whether only the client program judges the history.
 func (p *Plan) HasOwnModel() bool { return p.Model == OwnModel }

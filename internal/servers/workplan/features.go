@@ -25,6 +25,7 @@ func features() []feature {
 		{operations: leaseOperations, plan: (*Plan).planLeases, promises: (*Plan).leasePromises},
 		{operations: positionOperations, plan: (*Plan).planPositions, promises: (*Plan).positionPromises},
 		{operations: watchOperations, plan: (*Plan).planWatches, promises: (*Plan).watchPromises},
+		{plan: (*Plan).planQueue, promises: (*Plan).queuePromises},
 		{promises: (*Plan).assertionPromises},
 	}
 }

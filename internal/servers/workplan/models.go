@@ -3,9 +3,10 @@ package workplan
 import "strings"
 
 const (
-	OwnModel  = "own" // leaves the history to the judge of the client program
-	LockModel = "lock"
-	SetModel  = "set"
+	OwnModel   = "own" // leaves the history to the judge of the client program
+	LockModel  = "lock"
+	SetModel   = "set"
+	QueueModel = "queue"
 )
 
 // Effect is what an operation means to a built-in model.
@@ -22,6 +23,9 @@ const (
 	Appends
 	ReadsLog
 	Renews
+	Enqueues
+	Takes
+	Acks
 )
 
 // verbsOf returns the operations of a built-in model, or nil. The first two are the final ones.
@@ -37,6 +41,8 @@ func verbsOf(model string) []Verb {
 		return []Verb{judgedVerb("read", ReadsLog), judgedVerb("append", Appends)}
 	case SetModel:
 		return []Verb{{Name: "read", Does: ReadsLog, Weight: 1, Sorts: true}, judgedVerb("add", Appends)}
+	case QueueModel:
+		return []Verb{judgedVerb(Take, Takes), judgedVerb(Enqueue, Enqueues), judgedVerb(Ack, Acks)}
 	}
 	return nil
 }
@@ -62,11 +68,14 @@ const (
 	ValueAnswer
 	ListAnswer
 	TruthAnswer // whether the operation took effect
+	MessagesAnswer
 )
 
 // OperationsOf returns the operations of a built-in model with their answers.
 func OperationsOf(model string) map[string]Answer {
-	answers := map[Effect]Answer{Reads: ValueAnswer, ReadsLog: ListAnswer, Swaps: TruthAnswer, Acquires: TruthAnswer, Releases: TruthAnswer}
+	answers := map[Effect]Answer{
+		Reads: ValueAnswer, ReadsLog: ListAnswer, Swaps: TruthAnswer, Acquires: TruthAnswer, Releases: TruthAnswer, Takes: MessagesAnswer, Acks: TruthAnswer,
+	}
 	all := make(map[string]Answer)
 	for _, v := range verbsOf(strings.ToLower(strings.TrimSpace(model))) {
 		all[v.Name] = answers[v.Does]
@@ -88,8 +97,11 @@ func (p *Plan) MayWrite(operation string) bool {
 	return !p.WritesValues() || operation != p.Verbs[p.Final[0]].Name
 }
 
-// WritesValues reports whether the model is a built-in one whose reads return the written values.
-func (p *Plan) WritesValues() bool { return p.Model != OwnModel && p.Model != LockModel }
+// WritesValues reports whether the model is a built-in one whose reads return the written values, and change nothing.
+func (p *Plan) WritesValues() bool { return p.HasValues() && !p.IsQueue() }
+
+// HasValues is WritesValues, but also true for a queue, whose take stands for a read.
+func (p *Plan) HasValues() bool { return p.Model != OwnModel && p.Model != LockModel }
 
 // FirstWrite returns the second final operation, or the only one.
 func (p *Plan) FirstWrite() int { return p.Final[min(1, len(p.Final)-1)] }

@@ -51,7 +51,7 @@ func (p *Plan) planPositions(*Settings) *SettingError {
 	switch {
 	case !slices.Contains([]string{"", OfStore, OfKey, OfKeyTilDelete}, p.Positions):
 		return wrong("positions", "must be store, key or key-until-delete, not %q", p.Positions)
-	case p.Positions != "" && (p.Model == OwnModel || p.Model == SetModel):
+	case p.Positions != "" && (p.Model == OwnModel || p.Model == SetModel || p.IsQueue()):
 		return wrong("positions", "is only for the models kv, register, log and lock: remove it for the model %s", p.Model)
 	}
 	return nil

@@ -16,7 +16,7 @@ import (
 
 // Settings is the table [workload] of cluster.toml.
 type Settings struct {
-	// Model is register, kv, lock, log, set, or own for the judge of the client program alone.
+	// Model is register, kv, lock, log, set, queue, or own for the judge of the client program alone.
 	Model string `toml:"model"`
 	// Reads is what the servers promise about reads: linearizable, monotonic or stale. "" is the first.
 	Reads string `toml:"reads"`
@@ -54,6 +54,7 @@ type Settings struct {
 	// leases that have met faults.
 	TTL           time.Duration `toml:"ttl"`
 	AlwaysExpires bool          `toml:"always_expires"`
+	Queue         Queue         `toml:"-"`
 	// Milestones are counted by name.
 	Milestones []string `toml:"milestones"`
 	// IgnoredAssertions are the names of assertions whose failure is no violation.
@@ -94,6 +95,7 @@ type Plan struct {
 	AlwaysExpires bool
 	WatchesSkip   bool // Settings.Watches is NewestChange
 	WatchesRepeat bool // Settings.WatchRepeats
+	Queue         Queue
 
 	Model                string
 	Isolation            txn.Level
@@ -139,10 +141,10 @@ func (s Settings) Plan() (*Plan, error) {
 	}
 	switch {
 	case p.Model != OwnModel && verbsOf(p.Model) == nil:
-		return nil, wrong("model", "must be register, kv, lock, log, set or own, not %q", s.Model)
+		return nil, wrong("model", "must be register, kv, lock, log, set, queue or own, not %q", s.Model)
 	case p.Reads != Linearizable && p.Reads != Monotonic && p.Reads != Stale:
 		return nil, wrong("reads", "must be linearizable, monotonic or stale, not %q", s.Reads)
-	case s.Reads != "" && (p.Model == LockModel || p.Model == OwnModel):
+	case s.Reads != "" && !p.WritesValues():
 		return nil, wrong("reads", "is only for the models kv, register, log and set: remove it for the model %s", p.Model)
 	case p.Keys < 1 || p.Keys > MaxKeys:
 		return nil, wrong("keys", "must be from 1 to %d, not %d", MaxKeys, p.Keys)

@@ -40,6 +40,9 @@
 //	          read       all values of the log Key, as a []string
 //	set       add        adds Value to the set Key; any answer
 //	          read       all elements of the set Key in any order, as a []string
+//	queue     enqueue    adds the message Value to the queue Key; any answer
+//	          take       the next message of the queue Key as a string, several as a []string, or nil
+//	          ack        removes the message Value, which this client has taken; a bool that says whether it did
 //
 // For other operations and promises, set Client.Judge. Porcupine makes one from a porcupine.Model.
 //
@@ -86,7 +89,7 @@ type Op struct {
 	Name   string // "put"
 	Server string // the host name of the server to ask first: "n2"
 	Key    string // "k0"
-	Value  string // what a write writes; no other operation of the run has the same
+	Value  string // what a write writes; no other write of the run has the same. For an ack, its message.
 	Old    string // what a cas expects: the value of Key that this client saw or wrote last; "" for no value
 	Final  bool   // all faults have ended
 	// Draw has 24 random bits for Choose. A seed file has them, so shrink keeps them. They are 0 in the first

@@ -32,7 +32,7 @@ func harmOf(v *checker.Violation, proc string) string {
 		return "a write was lost"
 	case v.Rule == "not-linearizable":
 		return cmp.Or(v.Parts.Headline, "a client got a wrong response")
-	case v.Rule == "own-judge":
+	case v.Rule == "own-judge", v.Rule == "wrong-delivery":
 		return cmp.Or(v.Parts.Headline, detail)
 	case v.Node == 0 || proc == "" || strings.HasPrefix(detail, proc+" "):
 		return detail

@@ -43,7 +43,7 @@ func (s *server) apply(e entry) response {
 	case e.Op == opDelete:
 		delete(s.data, e.Key)
 	}
-	return success
+	return s.applyToQueues(e)
 }
 
 func (s *server) lookUp(key string) response {
@@ -55,6 +55,7 @@ func (s *server) lookUp(key string) response {
 
 func (s *server) takeSnapshot() {
 	snap := snapshot{Index: s.commit, Term: s.termAt(s.commit), Data: maps.Clone(s.data)}
+	s.spoilQueues(snap.Data)
 	if s.bug != bugSnapMembers {
 		snap.Members = s.lastChange(s.commit)
 	}
