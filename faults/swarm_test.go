@@ -1,6 +1,8 @@
 package faults
 
 import (
+	"fmt"
+	"hash/crc32"
 	"testing"
 	"time"
 
@@ -82,7 +84,7 @@ func TestSwarmDistribution(t *testing.T) {
 		count(&faultless, s.Faultless)
 		if s.Faultless {
 			if expected(c, k).sum() > 0 || k.ClockDrift != 0 || m.Lost.Num+m.Doubled.Num+m.Late.Num > 0 {
-				t.Fatalf("seed %d has no faults, but %s", seed, Choice{Profile: c.Profile, Messages: m, Knobs: k}.Describe())
+				t.Fatalf("seed %d has no faults, but %+v", seed, Choice{Profile: c.Profile, Messages: m, Knobs: k})
 			}
 			continue
 		}
@@ -99,10 +101,10 @@ func TestSwarmDistribution(t *testing.T) {
 		count(&transfer, k.AimTransfer.on() && k.Transfer.on())
 		count(&snapshot, k.AimSnapshot.on() && k.Snapshot.on())
 		if k.ClockDrift != 500 || k.ClockStep.on() || k.ClockRate.on() || k.Damage.on() || k.Wipe.on() || k.Damageable != 0 {
-			t.Errorf("seed %d breaks a contract: %s", seed, s.Describe())
+			t.Errorf("seed %d breaks a contract: %+v", seed, s)
 		}
 		if busy := k.AimMembers.on() || k.AimTransfer.on() || k.AimSnapshot.on(); busy == k.Meet.Zero() {
-			t.Errorf("seed %d: what operators do and other faults do not meet: %s", seed, s.Describe())
+			t.Errorf("seed %d: what operators do and other faults do not meet: %+v", seed, s)
 		}
 		for _, r := range []struct {
 			rate  sim.Ratio
@@ -132,7 +134,7 @@ func TestSwarmDistribution(t *testing.T) {
 		all.cuts, all.crashes, all.pauses = all.cuts+e.cuts, all.crashes+e.crashes, all.pauses+e.pauses
 		want := int64(s.Events) * 1_000_000
 		if e.crashes < 3_000_000-20_000 && (e.sum() < want*97/100 || e.sum() > want*102/100) || e.crashes > 3_020_000 {
-			t.Errorf("seed %d: %d.%06d faults expected, %d drawn: %s", seed, e.sum()/1e6, e.sum()%1e6, s.Events, s.Describe())
+			t.Errorf("seed %d: %d.%06d faults expected, %d drawn: %+v", seed, e.sum()/1e6, e.sum()%1e6, s.Events, s)
 		}
 	}
 	faulty := runs - faultless
@@ -281,23 +283,24 @@ func TestKnobsAreIndependent(t *testing.T) {
 	}
 }
 
-// TestDescribe pins the line of a few runs; a change of it is a change of what seeds mean.
-func TestDescribe(t *testing.T) {
+// TestDrawsOfSeeds pins all that a few seeds draw; a change of it is a change of what seeds mean.
+func TestDrawsOfSeeds(t *testing.T) {
 	for _, test := range []struct {
 		seed    uint64
 		profile Profile
-		want    string
+		want    uint32 // checksum of the choice
 	}{
-		{1, ProfileCalm, "swarm calm: no faults, messages in any order"},
-		{2, ProfilePartitions, "swarm partitions: fault events 2; messages dense on (lost 149/2000); partitions on (isolate 1 x 11/120, aim-isolate 2 x 33/80, split 1 x 299/1000, cut 1 x 599/6000); clocks within 500ppm"},
-		{7, ProfileCrashes, "swarm crashes: fault events 1; messages dense on (lost 57/5000, doubled 793/2500 exponential 325.588693ms); crashes on (crash 41/48000 a moment, power 83/4000000 a moment, crash-at 1 x 1/24, aim-crash 1 x 1/8, power-at 1 x 31/750, aim-power 1 x 31/250); a crash loop; clocks within 500ppm"},
-		{8, ProfileMixed, "swarm mixed: fault events 3; messages dense on (lost 57/5000); partitions on (isolate 1 x 97/600, aim-isolate 3 x 97/200, cut 1 x 529/3000); crashes off; pauses off; membership off; operations on (snapshot 2 x 1333/3000, aim-snapshot 3 x 1333/3000); clocks within 500ppm"},
-		{2, ProfileMembership, "swarm membership: fault events 2; messages dense on (lost 149/2000); partitions on (isolate 1 x 11/150, aim-isolate 2 x 33/100, split 1 x 239/1000, cut 1 x 479/6000); crashes on (crash 1/60000 a moment, crash-at 1 x 1/30, aim-crash 1 x 1/10); pauses off; membership on (members 1 x 1/4, aim-members 2 x 3/8); operations on (transfer 1 x 1/2, aim-transfer 3 x 1/2, snapshot 3 x 1111/3000, aim-snapshot 4 x 833/2000); clocks within 500ppm"},
-		{5, ProfileClocks, "swarm clocks: fault events 1; messages dense on (late 1911/5000 heavy-tail 2.884154ms); partitions off; crashes on (crash 1/24000 a moment, crash-at 1 x 1/12, aim-crash 1 x 1/4); pauses off; membership off; operations on (snapshot 3 x 1111/3000, aim-snapshot 4 x 833/2000); clocks within 500ppm; clock faults on (clock-step 2 x 1/3, clock-rate 2 x 1/3)"},
-		{1, ProfileDamage, "swarm damage: fault events 2; messages dense on (late 6333/10000 heavy-tail 35.586799ms); partitions on (isolate 1 x 367/3000, aim-isolate 3 x 367/1000); crashes off; pauses off; damage of n2 on (damage 2 x 1/2, wipe 1 x 33/250); operations on (transfer 1 x 1/2, aim-transfer 3 x 1/2); clocks within 500ppm"},
+		{1, ProfileCalm, 0x187bffce},
+		{2, ProfilePartitions, 0xba30a03b},
+		{7, ProfileCrashes, 0x72c79d22},
+		{8, ProfileMixed, 0x2c1c8bb1},
+		{2, ProfileMembership, 0x22744df7},
+		{5, ProfileClocks, 0x98664359},
+		{1, ProfileDamage, 0xb8a12524},
 	} {
-		if got := knownSwarm(config(test.seed, test.profile)).Describe(); got != test.want {
-			t.Errorf("seed %d:\n got %s\nwant %s", test.seed, got, test.want)
+		choice := fmt.Appendf(nil, "%+v", knownSwarm(config(test.seed, test.profile)))
+		if got := crc32.ChecksumIEEE(choice); got != test.want {
+			t.Errorf("seed %d has the checksum %#08x, want %#08x: %s", test.seed, got, test.want, choice)
 		}
 	}
 }

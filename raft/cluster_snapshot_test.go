@@ -59,7 +59,7 @@ func makeSnapshot(id uint64, conf ConfState, applied []Entry) testSnapshot {
 	}
 	data := binary.AppendUvarint(nil, id)
 	for i := range list {
-		data = binary.AppendUvarint(data, uint64(EncodedEntrySize(&list[i])))
+		data = binary.AppendUvarint(data, uint64(len(AppendEntry(nil, &list[i]))))
 		data = AppendEntry(data, &list[i])
 	}
 	data = binary.BigEndian.AppendUint32(data, crc32.ChecksumIEEE(data))

@@ -195,34 +195,6 @@ func DecodeEntry(b []byte, e *Entry) error {
 	return nil
 }
 
-// EncodedEntrySize returns the number of bytes that AppendEntry appends for e.
-func EncodedEntrySize(e *Entry) int {
-	return 1 + uvarintSize(e.Term) + uvarintSize(e.Index) + uvarintSize(uint64(len(e.Data))) + len(e.Data)
-}
-
-// EncodedMessageSize returns the number of bytes that AppendMessage appends for m.
-func EncodedMessageSize(m *Message) int {
-	size := headSize
-	for _, n := range m.numbers() {
-		if n != 0 {
-			size += uvarintSize(n)
-		}
-	}
-	if m.Conf != nil {
-		size += encodedConfStateSize(m.Conf)
-	}
-	if n := len(m.Data); n > 0 {
-		size += uvarintSize(uint64(n)) + n
-	}
-	if len(m.Entries) > 0 {
-		size += uvarintSize(uint64(len(m.Entries)))
-		for i := range m.Entries {
-			size += EncodedEntrySize(&m.Entries[i])
-		}
-	}
-	return size
-}
-
 func decodeEntry(b []byte, e *Entry) (rest []byte, ok bool) {
 	*e = Entry{}
 	if len(b) == 0 || EntryType(b[0]) >= entryTypeEnd {
@@ -260,8 +232,6 @@ func uvarint(b []byte) (n uint64, rest []byte, ok bool) {
 	}
 	return n, b[size:], true
 }
-
-func uvarintSize(n uint64) int { return (bits.Len64(n|1) + 6) / 7 }
 
 // The first byte has room for all message types.
 const _ = uint(math.MaxInt8 - messageTypeEnd)

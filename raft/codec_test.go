@@ -83,9 +83,6 @@ func TestMessageRoundTrip(t *testing.T) {
 			t.Fatal("what was in the buffer is gone")
 		}
 		b = b[len("before"):]
-		if size := EncodedMessageSize(&m); size != len(b) {
-			t.Fatalf("EncodedMessageSize says %d of %d bytes", size, len(b))
-		}
 		if err := DecodeMessage(b, &reused); err != nil {
 			t.Fatal(err)
 		}
@@ -131,9 +128,6 @@ func TestEntryRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		e := entryGen.Draw(t, "entry")
 		b := AppendEntry(nil, &e)
-		if size := EncodedEntrySize(&e); size != len(b) {
-			t.Fatalf("EncodedEntrySize says %d of %d bytes", size, len(b))
-		}
 		var got Entry
 		if err := DecodeEntry(b, &got); err != nil {
 			t.Fatal(err)
@@ -151,9 +145,6 @@ func TestConfRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		conf, change := confGen.Draw(t, "conf"), changeGen.Draw(t, "change")
 		b := AppendConfState(nil, &conf)
-		if size := encodedConfStateSize(&conf); size != len(b) {
-			t.Fatalf("encodedConfStateSize says %d of %d bytes", size, len(b))
-		}
 		var gotConf ConfState
 		if err := DecodeConfState(b, &gotConf); err != nil {
 			t.Fatal(err)

@@ -93,17 +93,6 @@ func DecodeConfChange(b []byte, c *ConfChange) error {
 	return DecodeConfState(b, &c.Result)
 }
 
-func encodedConfStateSize(c *ConfState) int {
-	size := 1
-	for _, list := range [...][]uint64{c.Voters, c.Outgoing, c.Learners, c.LearnersNext} {
-		size += uvarintSize(uint64(len(list)))
-		for _, id := range list {
-			size += uvarintSize(id)
-		}
-	}
-	return size
-}
-
 // Change returns the change of the membership in an entry. ok is false if the entry has none.
 func (e *Entry) Change() (c ConfChange, ok bool) {
 	ok = e.Type == EntryConfChange && DecodeConfChange(e.Data, &c) == nil

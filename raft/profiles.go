@@ -31,20 +31,10 @@ func ProfileConversation(electionTimeout time.Duration) Profile {
 	}}
 }
 
-// conversationTimeout is the election timeout of the profile found by name.
+// conversationTimeout is the election timeout of that profile in Profiles.
 const conversationTimeout = 300 * time.Millisecond
 
 // Profiles returns all named profiles.
 func Profiles() []Profile {
 	return []Profile{ProfileFast(), ProfileWide(), ProfileConversation(conversationTimeout)}
-}
-
-// ProfileNamed returns the profile with that name; ok is false if it does not exist.
-func ProfileNamed(name string) (p Profile, ok bool) {
-	for _, p := range Profiles() {
-		if p.Name == name {
-			return p, true
-		}
-	}
-	return Profile{}, false
 }

@@ -6,7 +6,7 @@ import (
 )
 
 func TestProfiles(t *testing.T) {
-	for _, want := range []struct {
+	for i, want := range []struct {
 		name                string
 		election, heartbeat time.Duration
 		batch               int
@@ -15,11 +15,11 @@ func TestProfiles(t *testing.T) {
 		{"wide", time.Second, 100 * time.Millisecond, 64},
 		{"conversation", 300 * time.Millisecond, 100 * time.Millisecond, 50},
 	} {
-		p, ok := ProfileNamed(want.name)
+		p := Profiles()[i]
 		cfg := p.Config
 		cfg.ID = 7
-		if err := cfg.Validate(); !ok || err != nil {
-			t.Fatalf("%s: %v, %v", want.name, ok, err)
+		if err := cfg.Validate(); p.Name != want.name || err != nil {
+			t.Fatalf("%s: %v, %v", want.name, p.Name, err)
 		}
 		cfg = cfg.WithDefaults()
 		if cfg.ElectionTimeout != want.election || cfg.HeartbeatInterval != want.heartbeat || cfg.MaxEntriesPerMessage != want.batch {
@@ -31,7 +31,7 @@ func TestProfiles(t *testing.T) {
 			}
 		}
 	}
-	if _, ok := ProfileNamed("none"); ok || len(Profiles()) != 3 {
+	if len(Profiles()) != 3 {
 		t.Error("there are other profiles")
 	}
 }

@@ -23,8 +23,6 @@ func (s *Scenario) declaration() (abilities, undeclared []string) {
 	switch {
 	case s.Abilities != nil:
 		can = *s.Abilities
-	case s.isBasic:
-		can = server.Abilities{}.Promising(promises...)
 	case s.NewCore == nil:
 		return nil, nil
 	}

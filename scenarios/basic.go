@@ -2,31 +2,6 @@ package scenarios
 
 import "raftsim/raft/server"
 
-// Basic returns the scenarios calm, partitions and crashes for another consensus core. They need
-// only elections and replication, which server.Basic offers. Reads that need an index from the core
-// go through the log instead.
-func Basic(newCore server.NewCore) []Scenario {
-	var list []Scenario
-	for _, s := range builtinScenarios() {
-		switch s.Name {
-		case "calm", "partitions", "crashes":
-			s.NewCore, s.Make, s.isBasic = newCore, withoutReadIndex(s.Make), true
-			list = append(list, s)
-		}
-	}
-	return list
-}
-
-func withoutReadIndex(of func(seed uint64) *Case) func(seed uint64) *Case {
-	return func(seed uint64) *Case {
-		c := of(seed)
-		w := &c.Options.Workload
-		w.ReadLog += w.ReadLeader + w.ReadLease + w.ReadFollower
-		w.ReadLeader, w.ReadLease, w.ReadFollower, w.FinalReads = 0, 0, 0, false
-		return c
-	}
-}
-
 // With returns the built-in scenarios for Raft with another consensus core. can says what the core
 // can do. Runs leave out the rest, and say so (Result.Untried). Without changes of the membership
 // there is no scenario membership, and without lost entries no scenario damage. Stories are about

@@ -40,37 +40,6 @@ func (e essential) Snapshotted(now int64, meta raft.SnapshotMeta) { e.basic.Snap
 func (e essential) SnapshotPinned(index uint64) bool              { return e.basic.SnapshotPinned(index) }
 func (e essential) ConfState(index uint64) raft.ConfState         { return e.basic.ConfState(index) }
 
-// The basic scenarios ask nothing of a core that server.Basic lacks, and it passes them.
-func TestBasicScenarios(t *testing.T) {
-	testlevel.Costly(t, "makes many runs")
-	t.Parallel()
-	cat, err := NewCatalogue(Basic(newEssential)...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := fmt.Sprint(cat.Names(true)); got != "[calm partitions crashes]" {
-		t.Errorf("scenarios %s", got)
-	}
-	r := NewRunner(cat)
-	snapshots := uint64(0)
-	for _, name := range cat.Names(true) {
-		for seed := uint64(1); seed <= few(10, 3); seed++ {
-			c, err := cat.Case(name, seed)
-			if err != nil {
-				t.Fatal(err)
-			}
-			res, err := r.Run(c, RunOptions{})
-			if err != nil || res.Verdict != Pass {
-				t.Errorf("%s seed %d: %v %v, %v", name, seed, res.Verdict, res.Violations, err)
-			}
-			snapshots += res.Counts.Snapshots
-		}
-	}
-	if snapshots == 0 {
-		t.Error("no server took a snapshot")
-	}
-}
-
 // A run does not use features that a core lacks, and reports what it left out.
 func TestWithoutAbilities(t *testing.T) {
 	testlevel.Costly(t, "makes many runs")

@@ -91,12 +91,12 @@ func TestBlocking(t *testing.T) {
 	if found := servertest.Mistakes(newSynchronous(true), server.Abilities{}); len(found) != 1 || !strings.Contains(found[0], "no HardState had this vote") {
 		t.Errorf("votes that are not written: %q", found)
 	}
-	cat, err := NewCatalogue(Basic(newSynchronous(false))...)
+	cat, err := NewCatalogue(With(newSynchronous(false), server.Abilities{})...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := NewRunner(cat)
-	for _, name := range cat.Names(true) {
+	for _, name := range []string{"calm", "partitions", "crashes"} {
 		for seed := uint64(1); seed <= few(10, 3); seed++ {
 			c, err := cat.Case(name, seed)
 			if err != nil {

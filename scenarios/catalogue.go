@@ -47,8 +47,6 @@ type Scenario struct {
 	// smallCommands: Make limits commands to the size that the built-in map needs. Others may be
 	// larger, so Catalogue.Case lifts the limit for them.
 	smallCommands bool
-	// isBasic: it is from Basic, so its core has no abilities, although Abilities is nil.
-	isBasic bool
 	// apart is a number of its own, with which Builtin changes the seed for Make. Otherwise scenarios
 	// would draw the same cluster, clients and noise for a seed.
 	apart    uint64

@@ -25,8 +25,6 @@ type Description struct {
 	Options []Option
 	// Epochs says what tEPOCH means in the lines of a case, if it is not a term of Raft.
 	Epochs string
-	// Varies says that two runs of one case can differ. Tools that compare runs then refuse to work.
-	Varies bool
 	// Chaotic says that a small change of a case changes all the rest of its run, and that runs are costly. A search
 	// for a smaller case then makes few runs, and looks at no other seeds. It writes the time at which an operation
 	// begins into sim.Value.At, if the format of the operation can hold that.
@@ -43,10 +41,9 @@ type Description struct {
 	ListsOperations bool
 	// Meters is true if its world calls contract.Config.Meter. If not, a meter gets nothing.
 	Meters bool
-	// Records is true if its world writes its own events to stage.Run.Events. If not, the lines that it
-	// tells a narrator become events.
-	Records bool
-	// Build names the build of the program under test, as Builder does.
+	// Build names the build of the program under test: a hash. The same case is another run with another build. It is empty
+	// before the program was compiled. A slash and a version may follow the hash. The version changes when the same source
+	// gets another hash. A seed file with another version gets no notice of another build.
 	Build string
 	// Prepare compiles the programs that a case needs, if Build may not stand for them, and returns their Build. It may be nil.
 	Prepare func(*Case) (build string, err error)
@@ -94,8 +91,7 @@ type TestListener interface {
 	Failed(checker.Violation)
 }
 
-// Describer is a Protocol that describes itself. It needs to be no RuleLister, OperationLister or
-// Builder: the catalogue asks those only for other protocols.
+// Describer is a Protocol that describes itself.
 type Describer interface {
 	Describe() Description
 }
@@ -105,20 +101,7 @@ func stated(p Protocol) Description {
 	if own, ok := p.(Describer); ok {
 		return own.Describe()
 	}
-	d := Description{Meters: true} // it gets the meter, and nothing shows whether it calls it
-	_, d.ListsOperations = p.(OperationLister)
-	if l, ok := p.(RuleLister); ok {
-		own := l.Rules()
-		d.Rules = slices.Concat(slices.DeleteFunc(checker.Rules(), func(r checker.Rule) bool { return hasRule(own, r.Signature()) }), own)
-	}
-	if b, ok := p.(Builder); ok {
-		d.Build = b.Build()
-	}
-	return d
-}
-
-func hasRule(rules []checker.Rule, signature string) bool {
-	return slices.ContainsFunc(rules, func(r checker.Rule) bool { return r.Signature() == signature })
+	return Description{Meters: true} // it gets the meter, and nothing shows whether it calls it
 }
 
 // option returns the option with a key, if the description has it.
@@ -188,16 +171,6 @@ func (c *Catalogue) Describe(name string) (Description, error) {
 	return d, nil
 }
 
-// CheckRepeats returns an error if two runs of one case of a scenario can differ. tool is the name of
-// the caller, which needs runs that repeat exactly.
-func (c *Catalogue) CheckRepeats(name, tool string) error {
-	s, err := c.Lookup(name)
-	if err == nil && stated(s.protocol()).Varies {
-		return fmt.Errorf("%s needs runs that repeat exactly, and two runs of one case of scenario %s can differ", tool, name)
-	}
-	return err
-}
-
 // RuleOf returns the rule that a signature names in a scenario.
 func (c *Catalogue) RuleOf(name, signature string) (checker.Rule, bool) {
 	if s, err := c.Lookup(name); err == nil {
@@ -210,7 +183,7 @@ func (c *Catalogue) RuleOf(name, signature string) (checker.Rule, bool) {
 	return checker.RuleOf(signature)
 }
 
-// Build names the build of the program that a scenario tests, or is empty. See Builder.
+// Build names the build of the program that a scenario tests, or is empty. See Description.Build.
 func (c *Catalogue) Build(name string) string {
 	if s, err := c.Lookup(name); err == nil {
 		return stated(s.protocol()).Build

@@ -9,14 +9,8 @@ import (
 	"raftsim/internal/run/seedflags"
 )
 
-// older is a protocol that has the three small interfaces instead of Describe.
-type older struct{ Protocol }
-
-func (older) ListsOperations() {}
-func (older) Build() string    { return "abc" }
-func (older) Rules() []checker.Rule {
-	return []checker.Rule{{Property: checker.Liveness, Name: "own", Doc: "Its own."}}
-}
+// undescribed is a protocol without Describe.
+type undescribed struct{ Protocol }
 
 // naming is a protocol that takes no option, and has this description.
 type naming struct {
@@ -48,9 +42,9 @@ func TestRaftHasAllRulesAndOptions(t *testing.T) {
 	}
 }
 
-func TestCatalogueDescribesOlderProtocols(t *testing.T) {
-	_, d := describing(t, older{registerProtocol{}})
-	if !d.ListsOperations || !d.Meters || d.Varies || d.Build != "abc" || !slices.Equal(d.Rules, append(checker.Rules(), older{}.Rules()...)) {
+func TestCatalogueDescribesAProtocolWithoutDescribe(t *testing.T) {
+	_, d := describing(t, undescribed{registerProtocol{}})
+	if d.ListsOperations || !d.Meters || d.Build != "" {
 		t.Errorf("%+v", d)
 	}
 	for key, want := range map[string]bool{"cluster.nodes": true, "disk.lying_sync": true, "faults.cut": true, "cluster.pre_vote": false, "network.lost_kinds": false} {

@@ -46,7 +46,7 @@ type Expect struct {
 	Signature string
 	Digest    uint64
 	Steps     uint64
-	// Program is the build of the program under test, if the protocol is a Builder. Commands say so if
+	// Program is the build of the program under test, if the protocol names one. Commands say so if
 	// they run the file with another build.
 	Program string
 	// Identity is that of the violation, see checker.Violation.Identity. Files of older programs have none.
@@ -307,7 +307,7 @@ func (cat *Catalogue) ParseSeedFile(name string, data []byte) (*SeedFile, error)
 }
 
 // OtherBuild reports whether a seed file is known to be from another build of the program under test. Its
-// case is still valid, but may lead to another run. See Builder.
+// case is still valid, but may lead to another run. See Description.Build.
 func (c *Catalogue) OtherBuild(f *SeedFile) bool {
 	now, _ := c.BuildOf(f.Case) // a run reports the error
 	then := f.Expect.Program

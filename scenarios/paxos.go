@@ -52,7 +52,7 @@ func (p paxosProtocol) Describe() Description {
 	for _, fault := range [...][2]string{{"isolate", "isolations"}, {"crash", "crashes"}, {"power", "power losses"}, {"pause", "pauses"}, {"stall", "stalls of the disk"}} {
 		options = append(options, Option{Key: "faults.aim_" + fault[0], Doc: fault[1] + " of " + aim + ", as COUNT x CHANCE"})
 	}
-	return Description{ListsOperations: true, Meters: true, Records: true, Rules: cluster.Rules(p.Protocol), Options: options}
+	return Description{ListsOperations: true, Meters: true, Rules: cluster.Rules(p.Protocol), Options: options}
 }
 
 // Take implements Protocol. The clients have one operation under way at a time, and read through the logs.

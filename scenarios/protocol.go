@@ -3,7 +3,6 @@ package scenarios
 import (
 	"fmt"
 
-	"raftsim/checker"
 	"raftsim/internal/cores/world"
 	"raftsim/internal/run/contract"
 	"raftsim/internal/run/counters"
@@ -29,25 +28,6 @@ type Protocol interface {
 	Counters() []counters.OwnCount
 	// NewWorld returns a world that runs cases, one at a time, and reuses its memory.
 	NewWorld() World
-}
-
-// OperationLister is a Protocol whose clients support workload.Pace.Listed and RecordCalm. Cases of
-// other protocols cannot have ListedOperations.
-type OperationLister interface{ ListsOperations() }
-
-// RuleLister is a Protocol whose judges have rules of their own.
-type RuleLister interface {
-	// Rules returns the rules that are not in the table of package checker.
-	Rules() []checker.Rule
-}
-
-// Builder is a Protocol that runs a program which users change. The same case is another run with
-// another build of the program.
-type Builder interface {
-	// Build names the build: a hash of the program. It is empty before the program was compiled.
-	// A slash and a version may follow the hash. The version changes when the same source gets
-	// another hash. A seed file with another version gets no notice of another build.
-	Build() string
 }
 
 // Task is one run that a World must make.

@@ -19,7 +19,7 @@ func (p raftProtocol) Name() string { return p.scenario.application().Name() }
 
 // Describe implements Describer.
 func (raftProtocol) Describe() Description {
-	return Description{ListsOperations: true, Meters: true, Records: true}
+	return Description{ListsOperations: true, Meters: true}
 }
 
 // Take implements Protocol. Raft uses all options but those of real programs.

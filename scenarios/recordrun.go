@@ -3,7 +3,6 @@ package scenarios
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/crash/fingerprint"
@@ -25,7 +24,7 @@ func (r *Runner) Record(c *Case, w *record.Writer, stop sim.Stopper) (*record.Re
 	}
 	w = cmp.Or(w, new(record.Writer))
 	rec, res, err := r.recordOnce(c, &system, w, stop)
-	if err != nil || rec.Dropped == 0 || len(rec.Findings) == 0 || system.Varies {
+	if err != nil || rec.Dropped == 0 || len(rec.Findings) == 0 {
 		return rec, res, err
 	}
 	if hasPastOfViolation(rec) {
@@ -61,11 +60,7 @@ func (r *Runner) recordOnce(c *Case, system *Description, w *record.Writer, stop
 		return nil, nil, err
 	}
 	w.Vocabulary, w.Words = v, func(d sim.Disturbance) string { return sentences.Of(v, d) }
-	o := RunOptions{Stop: stop}
-	if !system.Records {
-		o.Tracer, o.Narrator = w, &toldEvents{events: w}
-	}
-	res, err := r.run(c, o, w)
+	res, err := r.run(c, RunOptions{Stop: stop}, w)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -154,34 +149,4 @@ func (r *Runner) given(c *Case, res *Result, v *sim.Vocabulary, system *Descript
 		})
 	}
 	return all
-}
-
-// toldEvents turns the lines of a protocol without events into events. It is the only reader of such lines.
-type toldEvents struct {
-	events *record.Writer
-	whole  bool // Event is called, so the lines of Tell say nothing new
-}
-
-// Event implements contract.EventNarrator.
-func (t *toldEvents) Event(_ sim.Time, proc sim.ProcID, text []byte) {
-	t.whole = true
-	t.events.Add(proc, kind.Told, string(text))
-}
-
-// Tell implements contract.Narrator. A line has the time, the process and its action. Any other line is about
-// the run as a whole.
-func (t *toldEvents) Tell(line []byte) {
-	text := strings.TrimSpace(string(line))
-	at, rest, _ := strings.Cut(text, " ")
-	name, action, _ := strings.Cut(strings.TrimSpace(rest), " ")
-	if t.whole || text == "" || name == "!" { // stage writes the faults
-		return
-	}
-	proc, err := t.events.Vocabulary.ParseProc(name)
-	if strings.Trim(at, "0123456789.") == "" && (err == nil || name == "-") {
-		text = strings.TrimSpace(action)
-	} else {
-		proc = 0
-	}
-	t.events.Add(proc, kind.Told, text)
 }

@@ -19,12 +19,9 @@ type registerProtocol struct{}
 // Name implements Protocol.
 func (registerProtocol) Name() string { return "register" }
 
-// ListsOperations implements OperationLister.
-func (registerProtocol) ListsOperations() {}
-
 // Describe implements Describer.
 func (registerProtocol) Describe() Description {
-	return Description{ListsOperations: true, Records: true, Rules: []checker.Rule{
+	return Description{ListsOperations: true, Rules: []checker.Rule{
 		{Property: checker.Linearizability, Name: "not-linearizable"},
 		{Property: checker.Linearizability, Name: "answer-makes-no-sense"},
 		{Property: checker.Linearizability, Name: "timestamp-taken-twice"},

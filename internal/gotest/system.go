@@ -176,7 +176,7 @@ func (s *System) NewWorld() scenarios.World { return &world{system: s} }
 // Describe implements scenarios.Describer.
 func (s *System) Describe() scenarios.Description {
 	const findingsOfARule = 32 // each message is one
-	d := scenarios.Description{Records: true, Flags: s.Flags.remembered(s.Package.Name), FindingsOfARule: findingsOfARule, Rules: []checker.Rule{
+	d := scenarios.Description{Flags: s.Flags.remembered(s.Package.Name), FindingsOfARule: findingsOfARule, Rules: []checker.Rule{
 		{Property: checker.Test, Name: ruleFailed, Doc: "Each test passes; one has failed."},
 		{Property: checker.Test, Name: rulePanicked, Doc: "No test panics; one did."},
 		{Property: checker.Test, Name: ruleExited, Doc: "The program of the tests ends only after the last one, with the exit code 0; it did not."},

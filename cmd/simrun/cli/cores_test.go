@@ -17,7 +17,7 @@ func newOwnCore(cfg raft.Config, now int64, initial raft.InitialState) (server.C
 
 func TestAFileOfAnotherCoreShowsNoFix(t *testing.T) {
 	t.Chdir(t.TempDir())
-	own, _ := scenarios.NewCatalogue(scenarios.Basic(newOwnCore)...)
+	own, _ := scenarios.NewCatalogue(scenarios.With(newOwnCore, server.Abilities{})...)
 	builtin, _ := scenarios.NewCatalogue(scenarios.Builtin()...)
 	c, _ := own.Case("calm", 1)
 	text, err := own.FormatSeedFile(&scenarios.SeedFile{
@@ -50,13 +50,13 @@ func TestClosuresOfOtherCoresShowNoFix(t *testing.T) {
 	type first struct{ server.Core }
 	type second struct{ server.Core }
 	catalogue := func(isFirst bool) *scenarios.Catalogue {
-		cat, _ := scenarios.NewCatalogue(scenarios.Basic(func(cfg raft.Config, now int64, initial raft.InitialState) (server.Core, error) {
+		cat, _ := scenarios.NewCatalogue(scenarios.With(func(cfg raft.Config, now int64, initial raft.InitialState) (server.Core, error) {
 			core, err := server.NewRaft(cfg, now, initial)
 			if isFirst {
 				return first{core}, err
 			}
 			return &second{core}, err
-		})...)
+		}, server.Abilities{})...)
 		return cat
 	}
 	c, _ := catalogue(true).Case("calm", 1)

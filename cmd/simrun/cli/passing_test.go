@@ -29,7 +29,7 @@ type logging struct {
 func (p logging) NewWorld() scenarios.World { return p }
 
 func (p logging) Describe() scenarios.Description {
-	return scenarios.Description{Records: true, Chaotic: p.runs != nil}
+	return scenarios.Description{Chaotic: p.runs != nil}
 }
 
 func (p logging) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {

@@ -34,7 +34,7 @@ type slow struct {
 }
 
 func (slow) Describe() scenarios.Description {
-	return scenarios.Description{Chaotic: true, Records: true}
+	return scenarios.Description{Chaotic: true}
 }
 func (s slow) NewWorld() scenarios.World { return s }
 

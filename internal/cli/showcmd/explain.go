@@ -84,9 +84,6 @@ func (a *app) runToExplain(path string, hang time.Duration, passing uint64) (exp
 	if err != nil {
 		return explained{}, err
 	}
-	if err := a.Catalogue().CheckRepeats(file.Case.Scenario, "explain"); err != nil {
-		return explained{}, err
-	}
 	notes, err := a.LogNotes(context.Background(), file, passing, a.HangFor(file, hang))
 	if err != nil {
 		return explained{}, err

@@ -64,16 +64,13 @@ func (p *Pager) PageOf(c *scenarios.Case, text []byte, name string) (html []byte
 			return nil, "", err
 		}
 	}
-	page, program := view.Of(rec, p.missing), p.program
+	page := view.Of(rec, p.missing)
 	page.File, page.Difference = saved, guest.Difference(rec, expect)
 	p.app.noteDifference(name, page.Difference)
-	if err := p.app.Catalogue().CheckRepeats(c.Scenario, "the page"); err != nil {
-		page.Missing, program = err.Error(), nil
-	}
-	if program != nil {
+	if p.program != nil {
 		page.Request = guest.Request{File: string(text), Name: filepath.Base(name)}
 	}
-	html, err = page.HTML(program)
+	html, err = page.HTML(p.program)
 	return html, page.Digest, err
 }
 
@@ -82,8 +79,7 @@ func (p *Pager) PageOf(c *scenarios.Case, text []byte, name string) (html []byte
 func (p *Pager) recordOf(c *scenarios.Case, text []byte, name string) (*record.Record, scenarios.Expect, error) {
 	cat := p.app.Catalogue()
 	file, err := cat.ParseSeedFile(name, text)
-	runsInPage := p.program != nil && cat.CheckRepeats(c.Scenario, "the page") == nil
-	if err == nil && runsInPage && file.Expect.Verdict != scenarios.Violation {
+	if err == nil && p.program != nil && file.Expect.Verdict != scenarios.Violation {
 		res, err := campaign.Guarded(cat, c, scenarios.RunOptions{}, p.app.HangFor(file, p.hang))
 		if err != nil {
 			return nil, file.Expect, err
@@ -92,7 +88,7 @@ func (p *Pager) recordOf(c *scenarios.Case, text []byte, name string) (*record.R
 		}
 	}
 	events := new(record.Writer)
-	if runsInPage {
+	if p.program != nil {
 		events.Without = record.AllDetails
 	}
 	return p.app.focusedRecord(c, text, name, p.hang, events)

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/run/contract"
 	"raftsim/internal/run/counters"
 	"raftsim/internal/run/kind"
 	"raftsim/sim"
@@ -110,11 +109,6 @@ func (s *Story) flush() {
 	}
 	if s.events != nil && len(s.line) > 0 {
 		s.events.Event(s.at, s.proc, s.line)
-	}
-	if to, ok := s.events.(contract.SituationNarrator); ok {
-		for _, m := range s.situations {
-			to.Situation(s.at, s.proc, m)
-		}
 	}
 	for i, m := range s.situations {
 		s.line = append(append(s.line, [2]string{"  [", ", "}[min(i, 1)]...), counters.Situations()[m].Name...)

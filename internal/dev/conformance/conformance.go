@@ -104,18 +104,6 @@ func (r *trial) command(t *testing.T, code int, arguments ...string) string {
 	return out.String() + complaint.String()
 }
 
-// refuses reports whether a tool that compares runs has refused a system whose runs vary, as it must.
-// Any other error ends the test.
-func (r *trial) refuses(t *testing.T, err error) bool {
-	t.Helper()
-	if !r.system.Varies {
-		must(t, err)
-	} else if err == nil || !strings.Contains(err.Error(), "repeat exactly") {
-		t.Errorf("the runs vary, but the tool does not refuse them for that: %v", err)
-	}
-	return r.system.Varies
-}
-
 // description checks that the description fits what the system does.
 func (r *trial) description(t *testing.T) {
 	for _, v := range r.plain.Violations {

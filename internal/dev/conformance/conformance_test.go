@@ -7,13 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/checker"
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/run/contract"
 	"raftsim/internal/tools/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/workload"
-	"raftsim/sim"
 )
 
 // forgetful is a seed file in which the only server loses power, and its disk has lied about syncs.
@@ -83,43 +79,6 @@ func TestPaxos(t *testing.T) {
 			})
 		})
 	}
-}
-
-// varying is a protocol which says that its runs vary.
-type varying struct{ scenarios.Protocol }
-
-func (v varying) Describe() scenarios.Description {
-	d := v.Protocol.(scenarios.Describer).Describe()
-	d.Varies = true
-	return d
-}
-
-func TestRunsThatVary(t *testing.T) {
-	Check(t, builtin(t, "register", func(s *scenarios.Scenario) { s.Protocol = varying{s.Protocol} }), registerFailure())
-}
-
-// older is a protocol from before records. It knows only the tracer and the narrator.
-type older struct{ scenarios.Protocol }
-
-func (o older) Describe() scenarios.Description {
-	d := o.Protocol.(scenarios.Describer).Describe()
-	d.Records = false
-	return d
-}
-
-func (o older) NewWorld() scenarios.World { return olderWorld{o.Protocol.NewWorld()} }
-
-type olderWorld struct{ scenarios.World }
-
-func (o olderWorld) Accounts() []checker.Account { return o.World.(workload.Accountant).Accounts() }
-
-func (o olderWorld) Run(v *sim.Vocabulary, c scenarios.Task) (*contract.Outcome, error) {
-	c.Events = nil
-	return o.World.Run(v, c)
-}
-
-func TestProtocolWithoutEvents(t *testing.T) {
-	Check(t, builtin(t, "register", func(s *scenarios.Scenario) { s.Protocol = older{s.Protocol} }), registerFailure())
 }
 
 // built is a protocol with a build.

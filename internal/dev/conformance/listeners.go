@@ -40,7 +40,7 @@ func (l *listener) Operation(o contract.Metered) {
 func (r *trial) listeners(t *testing.T) {
 	l := new(listener)
 	res := r.run(t, r.c, scenarios.RunOptions{Tracer: l, Narrator: l, Subjects: l, Record: true, RecordCalm: true})
-	if !r.system.Varies && res.Digest != r.plain.Digest {
+	if res.Digest != r.plain.Digest {
 		t.Error("listeners change the digest")
 	}
 	if l.steps != res.Steps || l.lines == 0 || !slices.Contains(l.faults, r.Decides) {

@@ -21,7 +21,7 @@ import (
 func (r *trial) record(t *testing.T) {
 	rec, res, err := r.runner.Record(r.c, nil, nil)
 	must(t, err)
-	if !r.system.Varies && (rec.Digest != r.plain.Digest || !slices.Equal(res.Violations, r.plain.Violations)) {
+	if rec.Digest != r.plain.Digest || !slices.Equal(res.Violations, r.plain.Violations) {
 		t.Error("the record changes the run")
 	}
 	count, steps := make(map[string]uint64), uint64(0)
@@ -47,11 +47,7 @@ func (r *trial) record(t *testing.T) {
 		t.Errorf("the first finding is %+v, and shows in %+v", f, rec.Event(f.Shows))
 	}
 	operations := &res.Counts.Operations
-	if !r.system.Records {
-		if count[kind.Told] == 0 {
-			t.Error("the lines of the story are no events")
-		}
-	} else if count[kind.Invoked] != operations.Invoked || count[kind.Completed] != operations.Completed || count[kind.Started] == 0 || count[kind.State] == 0 {
+	if count[kind.Invoked] != operations.Invoked || count[kind.Completed] != operations.Completed || count[kind.Started] == 0 || count[kind.State] == 0 {
 		t.Errorf("the run has the operations %+v, and the record has the events %v", *operations, count)
 	}
 	r.rewording(t, rec)
@@ -103,7 +99,7 @@ func (r *trial) savedRecord(t *testing.T) {
 	must(t, err)
 	other := &trial{cat: stranger}
 	for _, format := range []string{"--perfetto", "--shiviz", "--jepsen"} {
-		if other.command(t, cli.ExitPass, "export", saved, format) != r.command(t, cli.ExitPass, "export", r.path, format) && !r.system.Varies {
+		if other.command(t, cli.ExitPass, "export", saved, format) != r.command(t, cli.ExitPass, "export", r.path, format) {
 			t.Errorf("export %s of the record differs from that of the seed file", format)
 		}
 	}

@@ -64,7 +64,7 @@ func (r *trial) replay(t *testing.T) {
 	}
 	var report cli.Report
 	must(t, json.Unmarshal([]byte(r.command(t, cli.ExitViolation, "replay", path, "--format", "json")), &report))
-	if report.Signature != r.Rule || !r.system.Varies && report.Digest != scenarios.FormatDigest(r.plain.Digest) {
+	if report.Signature != r.Rule || report.Digest != scenarios.FormatDigest(r.plain.Digest) {
 		t.Errorf("the replay breaks %q, with the digest %s", report.Signature, report.Digest)
 	}
 }
@@ -104,9 +104,7 @@ func (r *trial) goTest(t *testing.T) {
 
 func (r *trial) explain(t *testing.T) {
 	e, err := explain.Explain(r.cat, r.c, "")
-	if r.refuses(t, err) {
-		return
-	}
+	must(t, err)
 	needs := strings.Join(e.Needs, "\n")
 	for _, want := range r.Needs {
 		if !strings.Contains(needs, want) {
@@ -120,9 +118,7 @@ func (r *trial) explain(t *testing.T) {
 
 func (r *trial) shrink(t *testing.T) {
 	res, err := shrink.Do(t.Context(), shrink.Config{Catalogue: r.cat, Case: r.c, Workers: 1, Runs: 20})
-	if r.refuses(t, err) {
-		return
-	}
+	must(t, err)
 	b := res.Before
 	if got := (shrink.Size{Faults: b.Faults, Elections: b.Elections, Timings: b.Timings, Settings: b.Settings}); got != r.Lines || b.Operations == 0 {
 		t.Errorf("shrink counts %v; want %v, and operations", b, r.Lines)
@@ -134,9 +130,7 @@ func (r *trial) shrink(t *testing.T) {
 
 func (r *trial) likelihood(t *testing.T) {
 	res, err := likelihood.Measure(t.Context(), likelihood.Config{Catalogue: r.cat, Case: r.c, Points: 2, Runs: 3, Workers: 1})
-	if r.refuses(t, err) {
-		return
-	}
+	must(t, err)
 	decides := func(event string) bool { return strings.HasPrefix(event, r.Decides+" ") }
 	if res.Points[0].Violated != 0 || !slices.ContainsFunc(res.Events, decides) {
 		t.Errorf("%s decides, but likelihood has the points %+v and the events %q", r.Decides, res.Points, res.Events)

@@ -68,7 +68,7 @@ func (o *options) benchmark(ctx context.Context, out io.Writer) (bool, error) {
 		return false, err
 	}
 	var measured []string
-	var bugs []*side
+	var bugs []*bugYield
 	ok := true
 	for _, s := range suites {
 		control, err := s.openControl(ctx)

@@ -116,26 +116,21 @@ func TestBenchRefusesBadInput(t *testing.T) {
 }
 
 func TestScores(t *testing.T) {
-	t.Chdir(t.TempDir())
 	var out strings.Builder
 	table := newScores("classic", &out)
 	for store, labels := range map[string]map[uint64][]string{"old": {}, "new": {7: {"LIN/a"}, 9: {"DUR/b"}}} {
 		h := allSuites()[0].hunt(store, "vote")
 		h.FirstSeed, h.Runs, h.Labels = 1, 3, labels
 		h.Made = []madeRun{{Seed: 2, Profile: "plain", CPU: 30}, {Seed: 7, Profile: "plain", CPU: 30}, {Seed: 9, Profile: "sweep", CPU: 60}}
-		must(0, (&options{store: store}).keep(h, nil))
 		table.writeRow(store, h)
 	}
 	table.writeSums()
-	out.WriteString(command(t, 0, "compare --store old --with new vote"))
 	for _, want := range []string{
 		"new 3 2 1.00 ± 0.71 7 plain 1/2, sweep 1/1", "classic: 1 of 2 found in 4.0 CPU minutes",
 		"plain 4 120 0.008 1 1 0 sweep 2 120 0.008 1 1 0",
-		"vote 0 of 3 0.00 ± 0.50 2 of 3 1.00 ± 0.71", "old: 0 of 1 found", "new: 1 of 1 found",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
 			t.Errorf("want %q in %s", want, &out)
 		}
 	}
-	command(t, 2, "compare --store old --with new classic", "lacks the runs to compare")
 }

@@ -175,3 +175,8 @@ func (b *bug) target(s *system) target {
 func (b *bug) findable() bool {
 	return len(b.Sign) > 0 && cmp.Or(b.Missed, "search") == "search"
 }
+
+// hasName reports whether word is the id of a row, or the name of its case without folder and extension.
+func (b *bug) hasName(word string) bool {
+	return strings.EqualFold(word, b.ID) || strings.EqualFold(word+".seed", filepath.Base(b.Case))
+}

@@ -1,14 +1,12 @@
 // Command knownbugs keeps the evidence of the examples true. It replays their stored cases, measures which known bugs general
-// campaigns find, compares two searches, and writes the tables of scenarios/hosted/examples/README.md, of the README and of each example.
+// campaigns find, and writes the tables of scenarios/hosted/examples/README.md, of the README and of each example.
 // Run it in the root of the repository. Without arguments, it lists its flags.
 //
 //	go run ./internal/dev/knownbugs replay               # each stored case must show its finding
 //	go run ./internal/dev/knownbugs check etcd           # the fixed releases must not show their bugs
 //	go run ./internal/dev/knownbugs measure --store DIR  # the campaigns for known bugs
 //	go run ./internal/dev/knownbugs search --store DIR   # the campaigns for defects
-//	go run ./internal/dev/knownbugs compare --store DIR --with OTHER etcd
 //	go run ./internal/dev/knownbugs bench classic        # how often the search finds planted bugs
-//	go run ./internal/dev/knownbugs find --store DIR     # narrowed campaigns replace prepared cases
 //	go run ./internal/dev/knownbugs table --store DIR    # write all tables
 //
 // # Campaigns
@@ -16,9 +14,6 @@
 // A command uses one core. A signal ends it, and so does --time. The next command resumes from the store, and several can
 // share one. A campaign of measure ends when it has hit all bugs that it can find, or has used --budget. It saves the first
 // hit of each bug and of each other finding. A campaign of search counts each violation of a run, not only the first.
-//
-// To judge a change of the search, run search with each build and a store of its own, at the same time. Then compare prints the hits
-// per CPU minute, for each cause and each profile. A cause is a defect of bugs.toml. The quarters of a campaign show the spread.
 //
 // The result of check is weak if few similar runs show the bug on its own version, or if a fault does not strike on the
 // fixed release. The command prints both. If --time leaves a case out, check and replay exit with code 3.
@@ -41,12 +36,11 @@
 //
 // Name suites, or bugs like vote and library/vote. The bug "none" is the server without a planted bug.
 //
-//	knownbugs bench classic --seeds 1-100 --store new
+//	knownbugs bench classic --seeds 1-100
 //	knownbugs bench merge overcommit --inspect --profile leader    # only the seeds of one profile
 //	knownbugs bench classic --first --without-leads                # raftsim must find the leader itself
 //	knownbugs bench classic members leases --states                # the classic server reports its state
 //	knownbugs bench index --seeds 1-1000 --first --store hits --save
-//	knownbugs compare --store old --with new classic
 //
 // Each seed makes one run of the scenario mixed, which ends soon after its first violation. A row has the failing runs of a bug,
 // their rate per CPU minute with one standard deviation, the first failing seed, and their profiles. With -v, it lists the findings.
@@ -64,13 +58,6 @@
 // speed, so a server starts an election only when its clock jumps. simrun replays all but those of library. This runs all:
 //
 //	RAFTSIM_NIGHTLY=1 go test ./internal/dev/knownbugs -run DoesHarm -v
-//
-// # Stored cases
-//
-// The command find gives each edited or prepared case a narrowed campaign. That has only the kinds of faults and
-// operations of the case, its settings, its numbers of servers and keys, and at most twice its window. The seeds draw all
-// times, places and options. The first hit is shrunk, with only such cases as fit a sign. It replaces the file, and gets
-// the origin "narrowed". Name a row to do the same for a case that a new build no longer repeats.
 //
 // # bugs.toml
 //
@@ -90,7 +77,7 @@
 //	further = false               # true if it was not on the list when the workload was written
 //	control = false               # true for documented behaviour that must fail; it is not counted
 //	case = "bugs/E2.seed"         # a run that shows it; a bug that is found must have one
-//	origin = "edited"             # of the case: "search" (also if shrunk), "narrowed" by find, "edited" from a hit, or "prepared"
+//	origin = "edited"             # of the case: "search" (also if shrunk), "narrowed", "edited" from a hit, or "prepared"
 //	# cases = { "bugs/E2-grpc.seed" = "search" }  # further cases, each with its origin; the tables do not count them
 //	#                               # they may also fit a [[bug.case_sign]], which campaigns do not use
 //	# missed = "search"           # if it is not found: "workload", "fault", "judge" or "search"

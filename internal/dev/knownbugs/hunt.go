@@ -63,13 +63,11 @@ type finding struct {
 // hunt is one general campaign. A folder of the store has its state and its seed files.
 type hunt struct {
 	totals
-	Findings   []*finding `json:"findings"`
-	Continued  bool       `json:"continued,omitempty"`   // it goes on from the results, so Findings lacks its first runs
-	ShrinkRuns uint64     `json:"shrink_runs,omitempty"` // the budget with which its hit has replaced the case of target.like
+	Findings []*finding `json:"findings"`
 	// On today's release: the labels of each failing run by its seed, and the hash of the signs that gave them.
 	Labels     map[uint64][]string `json:"labels,omitempty"`
 	LabelledBy string              `json:"labelled_by,omitempty"`
-	Made       []madeRun           `json:"made,omitempty"` // on today's release: all runs, in their order
+	Made       []madeRun           `json:"made,omitempty"` // in the benchmark: all runs, in their order
 
 	target target
 	dir    string
@@ -136,11 +134,6 @@ func (h *hunt) done(budget float64) bool {
 	return !waits || h.CPU >= budget
 }
 
-// owesCase reports whether the campaign has a hit that must still replace a stored case.
-func (h *hunt) owesCase(runs uint64) bool {
-	return h.target.like != "" && len(h.Hits) > 0 && h.ShrinkRuns < runs
-}
-
 // claimOf returns the folder that says that a range of seeds is taken.
 func (h *hunt) claimOf(first uint64) string {
 	return filepath.Join(filepath.Dir(h.dir), fmt.Sprint(".seeds-", first))
@@ -203,7 +196,6 @@ func (h *hunt) work(ctx context.Context, s *subject, commit string, budget float
 		at := seeded{seed}
 		if h.target.surveys() {
 			h.Counted++
-			h.Made = append(h.Made, madeRun{Profile: s.system.Profile(seed), CPU: cpu})
 		}
 		if err == nil {
 			failed, err = 0, h.note(r, at, out)
@@ -304,7 +296,7 @@ func (h *hunt) compareEarlierRuns(ctx context.Context, s *subject, out io.Writer
 			}
 		}
 		lost := fmt.Errorf("%s: %s has new signs, and the earlier runs cannot be made again: delete %s", h.Name, b.ID, h.dir)
-		if h.Continued || len(runs) > 0 && !slices.Equal(h.Builds, []string{s.catalogue.Build(scenario)}) {
+		if len(runs) > 0 && !slices.Equal(h.Builds, []string{s.catalogue.Build(scenario)}) {
 			return lost
 		}
 		slices.SortFunc(runs, func(a, b seeded) int { return int(a.Seed - b.Seed) })
@@ -339,9 +331,6 @@ func (h *hunt) describe(out io.Writer, budget float64, findings bool) {
 		}
 	}
 	fmt.Fprintf(out, "%s: %s; %d runs in %s; inconclusive: %d, errors: %d, findings: %d%s\n", h.Name, state, h.Runs, seconds(h.CPU), h.Inconclusive, h.Errors, len(h.Findings), hits)
-	if h.ShrinkRuns > 0 {
-		fmt.Fprintf(out, "  for a smaller case, raise --runs above %d; for another hit, delete %s\n", h.ShrinkRuns, h.dir)
-	}
 	if findings && h.target.surveys() {
 		h.describeLabels(out)
 	} else if findings {

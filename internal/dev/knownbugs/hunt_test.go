@@ -5,7 +5,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -78,15 +77,6 @@ func TestFromCampaignsToThePage(t *testing.T) {
 		page(" --store life=1")
 		pageHas(t, "examples/log/README.md", "counts the last 1 runs", c.row, c.others)
 	}
-	write("examples/log/bugs.toml", strings.Replace(bugs, "record =", "absent =", 1))
-
-	// Another store goes on after the runs of the results. Earlier results would stay if their run had taken longer.
-	must(0, os.Remove("examples/results.json"))
-	command(t, 0, "table --store store")
-	command(t, 0, "search --store other --continue --budget 1ns", "log-default-search: finished; 1 runs")
-	spent := must((&options{examples: "examples"}).readResults())["log-default-search"].CPU
-	command(t, 0, fmt.Sprintf("search --store other --budget %.6fs", spent+1e-6), "log-default-search: finished; 2 runs", "seeds 1010000001")
-	command(t, 2, "measure --store other", "X has new signs, and the earlier runs cannot be made again")
 }
 
 // The server panics after its first restart. So the kill is the cause, and the pause before it and the panic after it are not.

@@ -13,29 +13,11 @@ import (
 	"raftsim/internal/check/evidence"
 )
 
-// addPlanted adds the runs of the campaign for a planted bug. That bug is the cause of each failing run.
-func (s *side) addPlanted(bug string, h *hunt) {
-	for _, run := range h.Made {
-		var labels []string
-		if len(h.Labels[run.Seed]) > 0 {
-			labels = []string{like + bug}
-		}
-		s.add(run, labels)
-	}
-}
-
-// failing returns the number of failing runs of planted bugs, and their rate.
-func (y *yield) failing() (runs int, rate string) {
-	_, runs = y.causes(0)
-	return runs, y.rate(runs, runs)
-}
-
 // scores is the table of a suite. Its columns have fixed widths, so that it can print each row at once.
 type scores struct {
 	out   io.Writer
 	suite string
-	bugs  []*side // without the correct server
-	sum   side
+	bugs  []*bugYield // without the correct server
 }
 
 const scoreRow = "%-12s %5v %8v %18s %11v  %s\n"
@@ -46,11 +28,9 @@ func newScores(suite string, out io.Writer) *scores {
 }
 
 func (t *scores) writeRow(bug string, h *hunt) {
-	var own side
-	own.addPlanted(bug, h)
+	own := yieldOf(h)
 	if bug != noBug {
-		t.bugs = append(t.bugs, &own)
-		t.sum.addPlanted(bug, h)
+		t.bugs = append(t.bugs, own)
 	}
 	first := "-"
 	if len(h.Labels) > 0 {
@@ -58,22 +38,27 @@ func (t *scores) writeRow(bug string, h *hunt) {
 	}
 	var notes []string
 	for _, name := range slices.Sorted(maps.Keys(own.profiles)) {
-		if failing, _ := own.profiles[name].failing(); failing > 0 {
+		if failing := own.profiles[name].hits; failing > 0 {
 			notes = append(notes, fmt.Sprintf("%s %d/%d", name, failing, own.profiles[name].runs))
 		}
 	}
 	if h.Inconclusive > 0 {
 		notes = append(notes, fmt.Sprintf("(%d inconclusive)", h.Inconclusive))
 	}
-	failing, rate := own.all.failing()
-	fmt.Fprintf(t.out, scoreRow, bug, h.Runs, failing, rate, first, strings.Join(notes, ", "))
+	fmt.Fprintf(t.out, scoreRow, bug, h.Runs, own.all.hits, own.all.rate(), first, strings.Join(notes, ", "))
 }
 
 func (t *scores) writeSums() {
-	if len(t.bugs) > 0 {
-		writeProfileScores(t.out, t.suite, t.bugs)
-		fmt.Fprintf(t.out, "\n%s: %s\n\n", t.suite, t.sum.found(len(t.bugs)))
+	if len(t.bugs) == 0 {
+		return
 	}
+	writeProfileScores(t.out, t.suite, t.bugs)
+	found, minutes := 0, 0.0
+	for _, bug := range t.bugs {
+		found += min(bug.all.hits, 1)
+		minutes += bug.all.minutes
+	}
+	fmt.Fprintf(t.out, "\n%s: %d of %d found in %.1f CPU minutes\n\n", t.suite, found, len(t.bugs), minutes)
 }
 
 // profileScore is what a profile has found in the campaigns for some bugs.
@@ -85,25 +70,22 @@ type profileScore struct {
 }
 
 // writeProfileScores also counts bugs, because a few easy ones give most hits.
-func writeProfileScores(out io.Writer, title string, bugs []*side) {
+func writeProfileScores(out io.Writer, title string, bugs []*bugYield) {
 	sums := map[string]profileScore{}
 	for _, bug := range bugs {
-		allHits, _ := bug.all.failing()
 		var bestRate float64
 		for _, y := range bug.profiles {
-			hits, _ := y.failing()
-			bestRate = max(bestRate, float64(hits)/y.minutes)
+			bestRate = max(bestRate, float64(y.hits)/y.minutes)
 		}
 		for name, y := range bug.profiles {
-			hits, _ := y.failing()
 			s := sums[name]
 			s.runs += y.runs
-			s.hits += hits
+			s.hits += y.hits
 			s.seconds += 60 * y.minutes
-			if hits > 0 {
+			if y.hits > 0 {
 				s.found++
-				s.best += int(evidence.One(float64(hits)/y.minutes == bestRate))
-				s.only += int(evidence.One(hits == allHits))
+				s.best += int(evidence.One(float64(y.hits)/y.minutes == bestRate))
+				s.only += int(evidence.One(y.hits == bug.all.hits))
 			}
 			sums[name] = s
 		}
@@ -115,43 +97,4 @@ func writeProfileScores(out io.Writer, title string, bugs []*side) {
 		fmt.Fprintf(w, "%s\t%d\t%.0f\t%.3f\t%d\t%d\t%d\n", name, s.runs, s.seconds, float64(s.hits)/s.seconds, s.found, s.best, s.only)
 	}
 	w.Flush()
-}
-
-func (s *side) found(bugs int) string {
-	return fmt.Sprintf("%d of %d found in %.1f CPU minutes", len(s.all.hits), bugs, s.all.minutes)
-}
-
-// compareSuite writes the results of two stores side by side.
-func (o *options) compareSuite(s suite, out io.Writer) error {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(w, "%s\tfailing in %s\tper CPU minute\tfailing in %s\tper CPU minute\n", s.name, o.store, o.with)
-	stores, sums, bugs := [2]string{o.store, o.with}, [2]side{}, 0
-	for _, bug := range s.bugs {
-		row := bug
-		for i, store := range stores {
-			h := s.hunt(store, bug)
-			if err := h.load(); err != nil {
-				return err
-			}
-			if len(h.Made) == 0 {
-				return fmt.Errorf("%s lacks the runs to compare: make them with the command bench, or name other bugs", h.dir)
-			}
-			var own side
-			own.addPlanted(bug, h)
-			failing, rate := own.all.failing()
-			row += fmt.Sprintf("\t%d of %d\t%s", failing, h.Runs, rate)
-			if bug != noBug {
-				sums[i].addPlanted(bug, h)
-			}
-		}
-		if bug != noBug {
-			bugs++
-		}
-		fmt.Fprintln(w, row)
-	}
-	for i, store := range stores {
-		sums[i].writeProfiles(w, store)
-		fmt.Fprintf(w, "\n%s: %s\n", store, sums[i].found(bugs))
-	}
-	return w.Flush()
 }

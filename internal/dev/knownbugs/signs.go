@@ -80,7 +80,7 @@ func (s sign) fitsIdentity(identity string) bool {
 
 // hitIn returns the identity of the violation with which a run shows the bug. If that is "", lacks says why.
 func (b *bug) hitIn(r *trial) (identity, lacks string, err error) {
-	return firstFit(r.signsOf(b), r, r.violations)
+	return firstFit(b.Sign, r, r.violations)
 }
 
 // firstFit is hitIn for some signs and violations.

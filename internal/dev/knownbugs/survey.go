@@ -33,7 +33,7 @@ const unsure = "unsure, by earlier signs: "
 const mostRecords = 30
 
 // surveys reports whether the campaigns of the target label their violations.
-func (t target) surveys() bool { return t.version == today && len(t.flags) == 0 && t.like == "" }
+func (t target) surveys() bool { return t.version == today && len(t.flags) == 0 }
 
 // label names a defect of today's release.
 type label struct {

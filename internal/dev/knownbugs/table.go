@@ -108,22 +108,6 @@ func (o *options) copyResults(out io.Writer) error {
 	return campaign.WriteFile(o.resultsFile(), fmt.Appendf(nil, "[\n%s\n]\n", bytes.Join(lines, []byte(",\n"))), true)
 }
 
-// continueResults gives the store those campaigns of the results that it lacks, and claims their seeds.
-func (o *options) continueResults() error {
-	all, err := o.readResults()
-	everything := options{systems: o.systems, store: o.store}
-	for _, h := range append(everything.measurements(), everything.searches()...) {
-		t, published := all[h.Name]
-		if err = cmp.Or(err, h.load()); err != nil {
-			return err
-		} else if published && h.FirstSeed == 0 {
-			h.totals, h.Continued = t, true
-			err = errors.Join(os.MkdirAll(h.dir, 0o755), os.MkdirAll(h.claimOf(t.FirstSeed), 0o755), h.save())
-		}
-	}
-	return err
-}
-
 // currentPages returns each file that has a table, with the table of today's lists and results.
 func (o *options) currentPages() (map[string][]byte, error) {
 	all, err := o.readResults()

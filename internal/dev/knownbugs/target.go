@@ -36,16 +36,12 @@ type target struct {
 	system  *system
 	version string   // "" for that of a seed file
 	flags   []string // of simrun, as FLAG=VALUE or as two words
-	like    string   // a stored case, to whose kinds of faults and operations the campaigns are narrowed; or ""
 }
 
 var notInNames = regexp.MustCompile(`[^\w.]+`)
 
 // name can be that of a folder.
 func (t target) name() string {
-	if t.like != "" {
-		return t.system.name + "-" + strings.TrimSuffix(filepath.Base(t.like), ".seed")
-	}
 	return notInNames.ReplaceAllString(strings.Join(append([]string{t.system.name, t.version}, t.flags...), "-"), "-")
 }
 
@@ -60,25 +56,6 @@ type subject struct {
 	version   string // that the build has
 	runner    *scenarios.Runner
 	system    *cluster.System
-	like      *scenarios.Case // see target.like
-	signs     []sign          // see target.signsOfCase
-}
-
-// signsOf returns the signs by which a run is a hit of a bug. s may be nil.
-func (s *subject) signsOf(b *bug) []sign {
-	if s != nil && s.signs != nil {
-		return s.signs
-	}
-	return b.Sign
-}
-
-// openForCampaigns returns the subject whose seeds the campaigns of the target run.
-func (t target) openForCampaigns() (*subject, error) {
-	if t.like != "" {
-		return t.openNarrowed()
-	}
-	s, _, err := t.open(nil, true)
-	return s, err
 }
 
 // open returns the subject of the target, and a seed file, unless that is nil. Only runs need compile.
@@ -168,9 +145,6 @@ func (s *subject) runSeed(seed uint64, recorded bool) (*trial, error) {
 	c, err := s.catalogue.Case(scenario, seed)
 	if err != nil {
 		return nil, err
-	}
-	if s.like != nil {
-		s.system.SetLike(c, s.like)
 	}
 	if !recorded {
 		return s.run(c, scenarios.RunOptions{})

@@ -1,7 +1,6 @@
 package contract
 
 import (
-	"raftsim/internal/run/counters"
 	"raftsim/raft/client"
 	"raftsim/sim"
 )
@@ -21,13 +20,6 @@ type EventNarrator interface {
 	// Event receives the actions of one process at one point in virtual time. Process 0 is the run
 	// itself. The text is reused after the call.
 	Event(at sim.Time, proc sim.ProcID, text []byte)
-}
-
-// SituationNarrator is an EventNarrator that also receives the situations which the lines of Tell
-// mention, each after the event that caused it.
-type SituationNarrator interface {
-	EventNarrator
-	Situation(at sim.Time, proc sim.ProcID, what counters.Situation)
 }
 
 // Meter receives every operation of a client when it is over, and the counters of all clients at

@@ -42,8 +42,7 @@
 // # Trying everything
 //
 // Instead of a random loss, a test can try all of them. FreezeAfter stops a process before any one
-// of its changes. Exposed, TornValues, NameValues and LandedValues list what a power loss could
-// leave.
+// of its changes. TornValues, Subsets and LandedValues list what a power loss could leave.
 //
 // # Other file systems
 //

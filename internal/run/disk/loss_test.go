@@ -241,7 +241,7 @@ func TestEnumerationReachesEveryState(t *testing.T) {
 			}
 			b, w := run()
 			possible := w.possible(16)
-			_, names, syncs := b.disk.Exposed(nil)
+			names, syncs := len(b.disk.journal.changes), int64(b.disk.pending.submitted-b.disk.pending.done)
 			reached := map[string]bool{}
 			v := vocabulary(t)
 			key := func(p sim.Purpose, ordinal uint32) sim.Key {
@@ -256,9 +256,9 @@ func TestEnumerationReachesEveryState(t *testing.T) {
 			case "files and names":
 				sectors = 2
 			}
-			torn := TornValues(nil, Exposed{Sectors: sectors, Inside: sectors, Resized: true})
-			for _, land := range LandedValues(nil, syncs) {
-				for _, name := range NameValues(nil, names) {
+			torn := TornValues(sectors)
+			for _, land := range LandedValues(syncs) {
+				for _, name := range Subsets(names) {
 					for _, first := range torn {
 						for _, second := range torn {
 							if !second.Calm() && !strings.Contains(tt.name, "files and") {
@@ -290,55 +290,6 @@ func TestEnumerationReachesEveryState(t *testing.T) {
 				t.Errorf("%d states are possible, want %d: %q", len(possible), tt.want, slices.Sorted(maps.Keys(possible)))
 			}
 		})
-	}
-}
-
-// Exposed says what an enumeration of one moment needs: its values alone reach every state, none
-// twice, while no sync is under way.
-func TestExposedValuesAreEnoughAndDistinct(t *testing.T) {
-	history := func(b *bench) {
-		w := &twin{view: map[string]*twinFile{}, durable: map[string]*twinFile{}}
-		b.onDeliver = w.complete
-		act(b, w, "durable a 20", "durable b 8", "durable c 8", "write a 20 20", "write c 0 8", "create d")
-	}
-	b := newBench(t, Options{SyncLatency: 10, SectorSize: 16})
-	history(b)
-	files, names, syncs := b.disk.Exposed(nil)
-	if want := []Exposed{{Ordinal: 0, Sectors: 2, Resized: true}, {Ordinal: 1, Sectors: 1, Inside: 1}}; !slices.Equal(files, want) || names != 1 || syncs != 0 {
-		t.Fatalf("exposed %+v, %d names, %d syncs", files, names, syncs)
-	}
-	v := vocabulary(t)
-	states := map[string]string{}
-	for _, first := range TornValues(nil, files[0]) {
-		for _, second := range TornValues(nil, files[1]) {
-			lines := []string{
-				v.Line(sim.Disturbance{Key: sim.MakeKey(Torn, sim.Subject{A: owner, Epoch: 1}), Value: first}),
-				v.Line(sim.Disturbance{Key: sim.MakeKey(Torn, sim.Subject{A: owner, Epoch: 1, Ordinal: 1}), Value: second}),
-			}
-			b := newBench(t, Options{SyncLatency: 10, SectorSize: 16}, lines...)
-			history(b)
-			b.disk.PowerLoss()
-			state, text := contents(b), strings.Join(lines, "; ")
-			if other, ok := states[state]; ok {
-				t.Errorf("%s and %s leave one state", other, text)
-			}
-			states[state] = text
-		}
-	}
-	if len(states) != (1+4)*2 {
-		t.Errorf("%d states, want 10", len(states))
-	}
-	for _, count := range []int{0, 1, 6, 7, 40, 2000} {
-		seen := map[sim.Value]bool{}
-		for _, value := range NameValues(nil, count) {
-			if text := string(NamesFormat{}.Append(nil, value)); seen[value] || text == "?" {
-				t.Errorf("of %d changes, %q twice", count, text)
-			}
-			seen[value] = true
-		}
-		if count > allSubsets && count < 100 && len(seen) != 2+count-1+2*count {
-			t.Errorf("%d values for %d changes", len(seen), count)
-		}
 	}
 }
 

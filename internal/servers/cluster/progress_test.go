@@ -91,10 +91,6 @@ func TestEachLongPauseOfTheLeaderIsAnOutage(t *testing.T) {
 			continue
 		}
 		runs++
-		if runs == 1 { // a narrowed campaign keeps the fault
-			other, _ := cat.Case("calm", seed)
-			s.SetLike(c, other)
-		}
 		res, err := scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{})
 		if err != nil {
 			t.Fatal(err)

@@ -158,7 +158,7 @@ const findingsOfARule = 32
 // Describe implements scenarios.Describer.
 func (s *System) Describe() scenarios.Description {
 	d := scenarios.Description{
-		Records: true, Chaotic: true, Simpler: nemesis.SimplerFaults, EndsEarly: true, ListsOperations: true,
+		Chaotic: true, Simpler: nemesis.SimplerFaults, EndsEarly: true, ListsOperations: true,
 		Build: s.Build(), Prepare: s.Prepare, Lacks: s.Lacks, Futile: s.futile, Drawn: s.drawn, Flags: s.Remembered(),
 		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(s.File), Epochs: epochs,
 		Traits: scenarios.Traits{NeedsMostFaults: true, ReadsEnvironment: len(s.Variables()) > 0},

@@ -68,9 +68,6 @@ func (p *Plan) Specs() []sim.Spec {
 	}}
 }
 
-// VerbOf returns the name of the operation in a valid line.
-func (p *Plan) VerbOf(v sim.Value) string { return p.Verbs[ChoiceOf(v.N).Verb].Name }
-
 // Sentence says what the line of an operation does, without its options.
 func (p *Plan) Sentence(d sim.Disturbance) string {
 	who := stage.NameOf(d.Key.Subject().A)

@@ -412,9 +412,6 @@ const longestExplanation = 64 << 10
 // explanation returns the text of the command explain for the seed file of a case, or "" if the run cannot be explained.
 func (s *Shard) explanation(c *liveCase, seedFile []byte, identity string) string {
 	cat := s.config.Catalogue
-	if cat.CheckRepeats(c.Scenario, "explain") != nil {
-		return ""
-	}
 	rec, err := abandon.After(s.ctx, func() (*record.Record, error) {
 		file, err := cat.ParseSeedFile(ownName, seedFile)
 		if err != nil {

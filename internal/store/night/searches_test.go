@@ -28,7 +28,7 @@ type costly struct {
 }
 
 func (costly) Describe() scenarios.Description {
-	return scenarios.Description{Chaotic: true, Records: true}
+	return scenarios.Description{Chaotic: true}
 }
 func (c costly) NewWorld() scenarios.World { return c }
 

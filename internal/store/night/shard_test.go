@@ -18,7 +18,9 @@ type hosting struct {
 	build string
 }
 
-func (h hosting) Build() string { return h.build }
+func (h hosting) Describe() scenarios.Description {
+	return scenarios.Description{Meters: true, Build: h.build}
+}
 
 func catalogue(t *testing.T, name, hosted string) *scenarios.Catalogue {
 	t.Helper()

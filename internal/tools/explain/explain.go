@@ -141,9 +141,6 @@ var ErrPasses = errors.New("the run breaks no rule: there is nothing to explain"
 // Explain runs a case and explains the first violation with this signature or identity; "" is the
 // rule that names the run.
 func Explain(cat *scenarios.Catalogue, c *scenarios.Case, signature string) (*Explanation, error) {
-	if err := cat.CheckRepeats(c.Scenario, "explain"); err != nil {
-		return nil, err
-	}
 	r, _, err := scenarios.NewRunner(cat).Record(c, &record.Writer{Without: Unread}, nil)
 	if err != nil {
 		return nil, err

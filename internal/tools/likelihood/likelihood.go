@@ -70,9 +70,6 @@ var ErrPasses = errors.New("the run does not show the violation: there is nothin
 
 // Measure runs the continuations. When ctx is done it returns the error of ctx.
 func Measure(ctx context.Context, c Config) (*Result, error) {
-	if err := c.Catalogue.CheckRepeats(c.Case.Scenario, "likelihood"); err != nil {
-		return nil, err
-	}
 	c.Points, c.Runs = max(c.Points, 0), max(c.Runs, 0)
 	c.Points = cmp.Or(c.Points, 20)
 	c.Runs = cmp.Or(c.Runs, 20)

@@ -114,9 +114,8 @@ type Comparison struct {
 	// Weaker names the subject or the promises of Before.Tested that these runs lack. Promises is the text of their own.
 	Weaker   []string
 	Promises string
-	// Lacked has the work that a passing run has lacked, and Unmet has its parts of Before.Met.
+	// Lacked has the work that a passing run has lacked.
 	Lacked evidence.Work
-	Unmet  evidence.Facts
 	// Idle has the faults of the case that have struck in no run, if these are more than a tenth. The runs then test too little.
 	// A stall of a server's goroutine always counts, because its race may have moved to another place.
 	Idle []sim.Disturbance
@@ -208,7 +207,6 @@ func (s *similar) compare(now *Comparison) error {
 		case lacked != nil:
 			now.Unclear++
 			now.Lacked = now.Lacked.Joined(lacked)
-			now.Unmet = now.Lacked.Facts()
 		default:
 			now.Now.Runs++
 			t.AskedDisks = slices.Compact(slices.Sorted(slices.Values(append(t.AskedDisks, r.askedDisks...))))

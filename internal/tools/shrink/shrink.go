@@ -274,9 +274,6 @@ func newSearch(ctx context.Context, c *Config) (*search, error) {
 	if c.Workers <= 0 {
 		c.Workers = runtime.GOMAXPROCS(0)
 	}
-	if err := c.Catalogue.CheckRepeats(c.Case.Scenario, "shrink"); err != nil {
-		return nil, err
-	}
 	v, err := c.Catalogue.Vocabulary(c.Case.Scenario)
 	if err != nil {
 		return nil, err

@@ -15,7 +15,7 @@ import (
 func outcomes(t *testing.T, model Model, script string, torn ...sim.Value) (all []string) {
 	t.Helper()
 	for _, landed := range []sim.Value{{}, disk.KeepAll()} {
-		for _, names := range disk.NameValues(nil, 4) {
+		for _, names := range disk.Subsets(4) {
 			for _, bytes := range append(torn, sim.Value{}, disk.KeepAll()) {
 				faults := []sim.Disturbance{fault(disk.Landed, 0, landed), fault(disk.Names, 0, names), fault(disk.Torn, 0, bytes)}
 				m := newMachine(t, model, slices.DeleteFunc(faults, func(d sim.Disturbance) bool { return d.Value.Calm() })...)
