@@ -33,6 +33,11 @@ type Snapshots struct {
 	TimeJumps     uint64 `json:"time_jumps,omitempty"`
 	// FirstLongSeed is the first seed with a long history. It is 0 if the runs had no faults, or no seed can have one.
 	FirstLongSeed uint64 `json:"first_long_history_seed,omitempty"`
+	// LargestValue and LargestState are the bytes of the large values that clients have written and read back: of one, and of all in one run.
+	// FirstLargeSeed is like FirstLongSeed.
+	LargestValue   uint64 `json:"largest_value,omitempty"`
+	LargestState   uint64 `json:"largest_state,omitempty"`
+	FirstLargeSeed uint64 `json:"first_large_data_seed,omitempty"`
 	// Crashes has the hardest permitted crash, "power loss" or "kill", if a server has begun a snapshot in a run with faults.
 	// It counts those that came in a snapshot or just after it.
 	Crashes ByName `json:"crashes,omitempty"`
@@ -50,6 +55,8 @@ func (s *Snapshots) add(other *Snapshots) {
 	s.BulkWrites += other.BulkWrites
 	s.LongHistories += other.LongHistories
 	s.FirstLongSeed = max(s.FirstLongSeed, other.FirstLongSeed)
+	s.LargestValue, s.LargestState = max(s.LargestValue, other.LargestValue), max(s.LargestState, other.LargestState)
+	s.FirstLargeSeed = max(s.FirstLargeSeed, other.FirstLargeSeed)
 	s.BulkRead += other.BulkRead
 	s.TimeJumps += other.TimeJumps
 	s.Crashes.merge(other.Crashes)
@@ -66,11 +73,17 @@ func (s *Snapshots) Items() (items []string) {
 	if s.BulkWrites > 0 {
 		items = append(items, fmt.Sprintf("%s, %d of them read back", Counted(s.BulkWrites, "bulk write"), s.BulkRead))
 	}
+	if s.LargestValue > 0 {
+		items = append(items, fmt.Sprintf("largest value %d KiB, largest state %d KiB", s.LargestValue>>10, s.LargestState>>10))
+	}
 	if s.Frequent > 0 {
 		items = append(items, "Raft library changed for frequent snapshots in "+Counted(s.Frequent, "run"))
 	}
 	return items
 }
+
+// hasLargeState reports whether a state was above the highest usual limit of a message.
+func (s *Snapshots) hasLargeState() bool { return s.LargestState > 4<<20 }
 
 // NoSnapshot is the name of the gap for snapshot code that never ran.
 const NoSnapshot = "no-snapshot"
@@ -87,6 +100,13 @@ func (v *Verdict) judgeSnapshots(c *Counts) {
 		})
 	}
 	s, idle := &c.Snapshots, c.idleSnapshotCode()
+	if s.FirstLargeSeed > 0 && !s.hasLargeState() {
+		help := fmt.Sprint("run seed ", s.FirstLargeSeed)
+		if s.LargestState > 0 {
+			help = "the programs refuse large values, or work too much on them"
+		}
+		v.Off = append(v.Off, Gap{Name: "no-large-data", Text: "a state above 4 MiB", Help: help})
+	}
 	lacksLongHistory := s.LongHistories == 0 && s.FirstLongSeed > 0
 	if len(idle) == 0 && lacksLongHistory { // raftsim does not know all snapshot code
 		v.Off = append(v.Off, Gap{Name: "no-long-history", Text: "a long history", Help: fmt.Sprint("run seed ", s.FirstLongSeed)})

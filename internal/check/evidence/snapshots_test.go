@@ -30,3 +30,26 @@ func TestAPassNamesTheSeedOfTheLongHistoryThatItLacks(t *testing.T) {
 		}
 	}
 }
+
+func TestAPassNamesItsLargestValueAndState(t *testing.T) {
+	var sum Counts
+	for _, c := range []struct {
+		run        Snapshots
+		items, gap string
+	}{
+		{Snapshots{FirstLargeSeed: 47}, "", "run seed 47"},
+		{Snapshots{LargestValue: 3 << 10, LargestState: 400 << 10}, "largest value 3 KiB, largest state 400 KiB", "refuse large values"},
+		{Snapshots{LargestValue: 2 << 10, LargestState: 5 << 20}, "largest value 3 KiB, largest state 5120 KiB", ""},
+	} {
+		sum.Add(&Counts{Runs: 1, Snapshots: c.run})
+		var gap string
+		for _, g := range Judge(&sum).Off {
+			if g.Name == "no-large-data" {
+				gap = g.Help
+			}
+		}
+		if items := strings.Join(sum.Snapshots.Items(), "; "); items != c.items || !strings.Contains(gap, c.gap) || gap != "" && c.gap == "" {
+			t.Errorf("after %+v: got %q, and the gap %q", c.run, items, gap)
+		}
+	}
+}

@@ -22,7 +22,7 @@ func (c *Counts) events() []Count {
 		{"replacement", c.Replaced}, {"upgrade", c.Faults.Of("upgrade")}, {"test", c.Tests.Sum() + c.Passed.Sum()},
 		{"write-before-fault", c.WritesAtRisk}, {"snapshot", s.Done.Of(Take) + s.WithCode}, {"restore", s.Done.Of(Restore)},
 		{"install", s.Done.Of(Install)}, {"time-jump", s.TimeJumps}, {"followed-value", c.Followed},
-		{"reported-state", c.States.Reports}, {"reported-leader", c.States.Elections},
+		{"reported-state", c.States.Reports}, {"reported-leader", c.States.Elections}, {"large-state", One(s.hasLargeState())},
 	}
 }
 

@@ -85,6 +85,21 @@ func TestEachMistakeOfAnApplicationDoesHarm(t *testing.T) {
 	}
 }
 
+func TestAFollowerNeedsALargeSnapshot(t *testing.T) {
+	enterRoot(t)
+	run := newCaseRunner(t, must(programs.LoadFile(filepath.Join(benchData, "ekv", "advised.toml"))))
+	for _, c := range []struct{ seedFile, bug, signature string }{
+		{"deadline", "deadline", "LIVE/no-final-reads"},
+		{"msglimit", "msglimit", "LIVE/no-final-reads"},
+		{"deadline", noBug, ""},
+	} {
+		r := run(filepath.Join(benchData, "cases", "ekv", c.seedFile+".seed"), c.bug)
+		if r.Signature != c.signature || c.signature == "" && r.Verdict != scenarios.Pass {
+			t.Errorf("%+v: %v %v", c, r.Verdict, r.Violations)
+		}
+	}
+}
+
 func TestLibraryFixPreventsAStaleRead(t *testing.T) {
 	enterRoot(t)
 	s, name := must(selectSuites([]string{"hkv"}))[0], filepath.Join(benchData, "cases", "hkv", "H3.seed")

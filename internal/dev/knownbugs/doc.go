@@ -29,7 +29,7 @@
 //   - races and lab: 5 races between goroutines in that server, and 10 in one with a goroutine for each call. See testdata/lab/bugs.go.
 //   - library: 8 edits of hashicorp/raft, in the server of its example with the assertions off. library.go describes them, and the
 //     fix of the defect H3 that all suites on that library get.
-//   - hkv and ekv: 9 and 7 mistakes of applications on hashicorp/raft and on etcd's Raft, with their shipped settings. Each
+//   - hkv and ekv: 9 mistakes each, of applications on hashicorp/raft and on etcd's Raft, with their shipped settings. Each
 //     has a bugs.go in testdata.
 //   - hkv-advised and ekv-advised: the same, with the keys that the summary of a campaign advises.
 //   - queue: 4 mistakes of a queue on the classic server. testdata/classic/queue.go describes them.

@@ -38,7 +38,7 @@ func allSuites() []suite { return slices.Concat(raftSuites(), applicationSuites(
 // applicationSuites have their mistakes in the code around a Raft library.
 func applicationSuites() []suite {
 	hkv := []string{noBug, "clock", "livesnap", "lostrefused", "memstable", "merge", "nobarrier", "precheck", "retry", "wipeboot"}
-	ekv := []string{noBug, "confstate", "indexfirst", "noreport", "readnowait", "reuseid", "sendfirst", "votesync"}
+	ekv := []string{noBug, "confstate", "deadline", "indexfirst", "msglimit", "noreport", "readnowait", "reuseid", "sendfirst", "votesync"}
 	return []suite{
 		{name: "hkv", file: "hkv/cluster.toml", bugs: hkv, hasDefects: true},
 		{name: "ekv", file: "ekv/cluster.toml", bugs: ekv},

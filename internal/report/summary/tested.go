@@ -42,8 +42,9 @@ func (s *Summary) ofServers(c *evidence.Counts) (items []string) {
 	addIf(hasFaults, fmt.Sprintf("injected %s of faults in %s", evidence.Counted(c.Faults.Occurred(), "kind"), evidence.Counted(c.Struck, "run")))
 	addIf(true, fmt.Sprintf("%d of %s got a response", c.Answered.Sum(), evidence.Counted(c.Asked.Sum(), "operation")))
 	if !s.Verbose {
-		changed := evidence.Snapshots{Frequent: c.Snapshots.Frequent} // those runs have not tested the library as it ships
-		return append(items, changed.Items()...)
+		brief := evidence.Snapshots{LargestValue: c.Snapshots.LargestValue, LargestState: c.Snapshots.LargestState}
+		brief.Frequent = c.Snapshots.Frequent // those runs have not tested the library as it ships
+		return append(items, brief.Items()...)
 	}
 	addIf(hasFaults, evidence.Counted(c.ReadBack, "write")+" read back after a fault")
 	points := fmt.Sprint("crash points covered: ", c.DiskCalls.Occurred())

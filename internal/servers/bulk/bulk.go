@@ -50,7 +50,12 @@ type Config struct {
 	IsWanted bool // the user has asked for them, so they need not be known to be harmless
 	IsOff    bool // the user has turned them off, so no report misses them
 	Bytes    int  // the least size of a value in a burst
-	// Reached is called when a burst comes to a stage.
+	// LargeBytes is the sum of the large values: see large.go. Bandwidth is that of all links, or 0.
+	LargeBytes        int
+	Bandwidth         int64
+	HasClientProgram  bool // the user has written the client
+	LargeCostsTooMuch func() bool
+	// Reached is called when a burst or the large writes come to a stage.
 	Reached func(Stage)
 	// IsTooCostly reports whether the bursts have used up their work, after so many acknowledged writes in the run.
 	IsTooCostly func(made uint64) bool
@@ -61,12 +66,14 @@ type Config struct {
 // Stage says how far a burst is.
 type Stage uint8
 
-// Each burst reaches the last two, unless the faults end before.
+// Each burst reaches NearsEnd and Ends, unless the faults end before.
 const (
 	Waits Stage = iota // at each write that the servers have not acknowledged
 	IsCut              // the run has used up its work for bursts
 	NearsEnd
 	Ends
+	WritesLarge // again and again, until LargeEnds
+	LargeEnds
 )
 
 // Line is a line "bulk" of a case.
@@ -110,6 +117,7 @@ type Writers struct {
 	keys    bulkKeys
 	reads   bulkReads
 	probe   bulkProbe
+	large   largeWrites
 
 	obstacle                string // why the run makes no further bulk writes
 	responses, made, read   uint64
@@ -153,11 +161,16 @@ const (
 	probeTask
 	writeTask
 	readTask
+	largeTask
 )
 
 // New returns the bulk clients of a run. They are idle until Begin.
 func New(log *history.Log, judges *judge.Keys, c Config, host Host) *Writers {
-	return &Writers{log: log, judges: judges, config: c, host: host}
+	ch := &Writers{log: log, judges: judges, config: c, host: host}
+	if log.Plan.WritesValues() {
+		ch.large = newLargeWrites(c.LargeBytes)
+	}
+	return ch
 }
 
 // Begin ends the last line, and begins another one. It returns the number of processes that must run from now on.
@@ -224,6 +237,7 @@ func (ch *Writers) HasGivenUp() bool { return cmp.Or(ch.obstacle, ch.lacksConsen
 func (ch *Writers) GiveUp(why string) {
 	ch.obstacle = why
 	ch.endLine()
+	ch.endLarge()
 }
 
 func (ch *Writers) endLine() {
@@ -263,6 +277,9 @@ func (ch *Writers) reach(stage Stage) {
 
 // Attach returns the writer for a process that has called simclient.Run, or nil if all have one.
 func (ch *Writers) Attach(process sim.ProcID) *Writer {
+	if ch.TriesLarge(process) { // its last process has ended
+		return &ch.writers[0]
+	}
 	if ch.running == len(ch.writers) {
 		return nil
 	}
@@ -293,7 +310,7 @@ func (ch *Writers) Serve(c *Writer, m *messages.Message) messages.Reply {
 		earlier := ch.keys.all[c.key].writes
 		next.Old = ch.valueOf(earlier[len(earlier)-2])
 	}
-	return messages.Reply{Op: &next, Timeout: ch.host.Timeout}
+	return messages.Reply{Op: &next, Timeout: ch.timeoutOf(c.key)}
 }
 
 func (ch *Writers) timeToRest(c *Writer) time.Duration {
@@ -320,6 +337,8 @@ func (ch *Writers) choose(c *Writer) {
 		if position == 0 {
 			ch.beginProbe(c)
 		}
+	case mayWrite && ch.large.isOpen:
+		ch.chooseLarge(c)
 	case mayWrite && ch.log.Now() >= l.nextAt:
 		l.nextAt = ch.log.Now().Add(l.Over / time.Duration(l.Writes))
 		verb, key := ch.nextWrite(c)
@@ -376,6 +395,10 @@ func (ch *Writers) takeOutcome(c *Writer, m *messages.Message) {
 	ch.followServer(c, m.Server)
 	if task == probeTask {
 		ch.takeProbe(c, m)
+		return
+	}
+	if task == largeTask {
+		ch.takeLarge(c, m)
 		return
 	}
 	if does := ch.log.Plan.Verbs[c.op.verb].Does; slices.Contains([]workplan.Effect{workplan.Swaps, workplan.Acquires, workplan.Releases}, does) && string(m.Answer) == "false" {

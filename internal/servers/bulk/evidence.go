@@ -11,6 +11,7 @@ import (
 func (ch *Writers) AddEvidence(c *evidence.Counts) {
 	c.Snapshots.BulkWrites, c.Snapshots.LongHistories = ch.made, evidence.One(ch.hadBurst)
 	c.Snapshots.BulkRead = ch.read
+	ch.addLargeEvidence(c)
 	for _, text := range append(ch.shortLines, ch.line.shortfall()) { // the last line may not have ended
 		if c.WithFaults == 0 && text != "" && c.Unfelt.Of(text) == 0 {
 			c.Unfelt.Add(text, 1)

@@ -51,7 +51,8 @@ type bulkKey struct {
 	dropped     []bulkOperation // those that had no effect, as their client says
 	first       bulkOperation   // acknowledged one
 	hadValueAt  int64           // the call of the last read that found a value
-	isInUse     bool            // a ring has it
+	size        int             // of its value, if that is large
+	isInUse     bool            // a ring has it, or its large value was read back
 	isNearEvent bool            // so it is read at each server
 	isRead      bool
 }
@@ -133,7 +134,8 @@ func (ch *Writers) nextWrite(c *Writer) (verb, key int) {
 		}
 		return verb, old
 	}
-	hasRoom := len(ch.keys.all) < mostBulkKeys && !(ch.log.Plan.Has(workplan.Scan) && len(ch.keys.all) >= mostListedKeys)
+	isListingFull := ch.log.Plan.Has(workplan.Scan) && len(ch.keys.all) >= mostListedKeys
+	hasRoom := len(ch.keys.all) < mostBulkKeys && !isListingFull && !ch.HasLargeValues() // a read can cost as much as a write of the state
 	if len(r.keys) == 0 || hasRoom && ch.log.Plan.Model == "kv" && ch.Bursts() && len(r.keys) < ringKeys {
 		r.keys = append(r.keys, ch.newKey(r))
 		return verb, r.keys[len(r.keys)-1]
@@ -174,7 +176,7 @@ func (ch *Writers) oldKey(r *bulkRing) (key int, found bool) {
 	key = k.nextOld
 	k.nextOld += oldKeysApart
 	old := &k.all[key]
-	if old.isInUse || len(old.writes) == 0 || ch.reads.suspects[key] != nil {
+	if old.isInUse || old.size > 0 || len(old.writes) == 0 || ch.reads.suspects[key] != nil {
 		return 0, false
 	}
 	k.changed++
@@ -184,20 +186,31 @@ func (ch *Writers) oldKey(r *bulkRing) (key int, found bool) {
 
 // valueOf returns what an operation writes.
 func (ch *Writers) valueOf(o bulkOperation) string {
-	const letters = "abcdefghijklmnopqrstuvwxyzABCDEF"
+	if large := ch.large.values[o.number]; large != "" && o.client == FirstClient {
+		return large
+	}
 	value := stage.NameOf(o.client) + "-" + strconv.Itoa(int(o.number))
 	size := ch.config.Bytes
 	if ch.log.Plan.Has(workplan.Scan) {
 		size = min(size, mostListedBytes)
 	}
-	if !o.isInBurst || len(value) >= size {
+	if !o.isInBurst {
 		return value
 	}
-	padded, words := []byte(value+"-"), sim.KnobWords(0, value)
-	for len(padded) < size { // random letters, because servers compress their data
-		padded = append(padded, letters[words.Below(uint64(len(letters)))])
+	return padded(value, size)
+}
+
+// padded adds random letters, because servers compress their data.
+func padded(value string, size int) string {
+	const letters = "abcdefghijklmnopqrstuvwxyzABCDEF"
+	if len(value) >= size {
+		return value
 	}
-	return string(padded)
+	text, words := append(make([]byte, 0, size), value+"-"...), sim.KnobWords(0, value)
+	for len(text) < size {
+		text = append(text, letters[words.Below(uint64(len(letters)))])
+	}
+	return string(text)
 }
 
 // writerOf is the inverse of valueOf. It reports false for a value that no bulk client has tried to write.

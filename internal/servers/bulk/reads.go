@@ -97,7 +97,7 @@ func (ch *Writers) planFinalReads() {
 	var others []bulkRead
 	for key, k := range ch.keys.all {
 		switch {
-		case len(k.writes) == 0:
+		case len(k.writes) == 0, k.size > 0 && !k.isInUse:
 		case k.isNearEvent || k.isInUse:
 			r.queue = append(r.queue, ch.atAllServers(key, 1)...)
 		default:
@@ -159,6 +159,9 @@ func (ch *Writers) takeRead(c *Writer, m *messages.Message) {
 	r, k, read := &ch.reads, &ch.keys.all[c.key], ch.whole(c.key, c.op)
 	read.EndedAt, read.Response = cmp.Or(m.Server, read.Server), m.Response
 	again := bulkRead{key: c.key, server: c.op.server, isRetry: true}
+	if servers := ch.host.Servers(); k.size > 0 { // a server that forwards requests may have a lower limit than the leader
+		again.server = servers[(slices.Index(servers, again.server)+1)%len(servers)]
+	}
 	isOwed := read.Final && !ch.host.Gone(read.Asked) && !ch.host.LacksMajority()
 	if read.Outcome != history.Answered || read.TakeAnswer(m.Answer) != "" {
 		if isOwed && (m.OwnError || m.Undeclared) {
@@ -167,7 +170,7 @@ func (ch *Writers) takeRead(c *Writer, m *messages.Message) {
 			r.lastError = fmt.Sprintf("%s at %s got %.200q", read.What(), read.EndedAt, m.Text)
 			r.queue = append(r.queue, again)
 		} else if read.Final || c.failures > len(ch.host.Servers()) {
-			r.queue = slices.DeleteFunc(r.queue, func(other bulkRead) bool { return other.server == again.server })
+			r.queue = slices.DeleteFunc(r.queue, func(other bulkRead) bool { return other.server == c.op.server })
 		}
 		return
 	}

@@ -20,6 +20,7 @@ type bulkMachines struct {
 	jumps    uint64        // that have moved the clocks
 	skipped  time.Duration // by these
 	busyAt   sim.Time      // see watchDisks
+	slow     slowLinks
 }
 
 func (w *world) bulkConfig() bulk.Config {
@@ -28,8 +29,14 @@ func (w *world) bulkConfig() bulk.Config {
 	return bulk.Config{
 		IsWanted: keys.AsksForBulkWrites(), IsOff: keys.BulkWrites() == 0, Bytes: int(keys.Snapshots.BulkBytes),
 		Reached:     func(stage bulk.Stage) { w.queue(w.nemesis.BulkReached(stage)) },
-		IsTooCostly: w.writesCostTooMuch, ReadsCostTooMuch: w.readsCostTooMuch,
+		IsTooCostly: w.writesCostTooMuch, ReadsCostTooMuch: w.readsCostTooMuch, LargeCostsTooMuch: w.largeCostsTooMuch,
+		LargeBytes: w.switches.LargeData, Bandwidth: w.config.Network.Bandwidth, HasClientProgram: w.file.RoleOf(bulk.FirstClient, 0).Requests == nil,
 	}
+}
+
+// timeForLargeData returns what each deadline for progress allows for the line large-data.
+func (w *world) timeForLargeData() time.Duration {
+	return bulk.TimeFor(w.switches.LargeData, w.config.Network.Bandwidth)
 }
 
 // beginBulk takes a line "bulk". Its clients get their machines only now, so other runs pay nothing for them.

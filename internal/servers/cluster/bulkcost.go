@@ -3,7 +3,7 @@ package cluster
 // This file bounds the work of a run with bulk writes.
 //
 // A server can get slower with each write, so a number of writes does not bound the work of a run. Its cost does. From the first burst
-// on, a run has three limits, unless its case has the key bulk_writes or the line unlimited-bulk:
+// or large value on, a run has three limits, unless its case has the key bulk_writes or the line unlimited-bulk:
 //
 //  1. All bursts together have one allowance. When it is used up, the burst ends, and the run goes on. The evidence names that.
 //  2. The final reads of the bulk writes have another one. The evidence names the reads that were left out.
@@ -33,6 +33,7 @@ type bulkBudget struct {
 	writes   int64         // of the longest line, or clusterfile.UsualBulkWrites
 
 	atFirstBurst, atFinalReads time.Duration
+	workedAtLarge              time.Duration
 }
 
 func (w *world) cost() time.Duration {
@@ -48,7 +49,7 @@ func (w *world) cost() time.Duration {
 func (w *world) openBudget(line sim.Value) {
 	b := &w.bulk.budget
 	b.writes = max(b.writes, line.N, clusterfile.UsualBulkWrites)
-	if line.For == 0 {
+	if line.For == 0 || w.switches.LargeData > 0 {
 		b.atFirstBurst = cmp.Or(b.atFirstBurst, w.cost())
 	}
 }
@@ -64,6 +65,19 @@ func (b *bulkBudget) limitsRun() bool { return b.atFirstBurst > 0 && !b.isLifted
 func (w *world) writesCostTooMuch(made uint64) bool {
 	b := &w.bulk.budget
 	return !b.isLifted && w.cost()-b.atFirstBurst > b.allowance(made)
+}
+
+// largeCostsTooMuch is the first limit for large values. It also stops early at a program that makes a system call for each byte.
+func (w *world) largeCostsTooMuch() bool {
+	const workOfByte = 25 * time.Nanosecond
+	b := &w.bulk.budget
+	b.workedAtLarge = cmp.Or(b.workedAtLarge, b.worked)
+	return b.worked-b.workedAtLarge > workOfByte*time.Duration(w.switches.LargeData) || w.writesCostTooMuch(0)
+}
+
+// mostWork returns the key work, with a system call for each byte of the line large-data.
+func (w *world) mostWork() time.Duration {
+	return w.file.Work + time.Duration(w.switches.LargeData)*time.Microsecond
 }
 
 // readsCostTooMuch is the second limit.

@@ -76,6 +76,7 @@ func (w *world) evidence() evidence.Counts {
 	w.addSnapshotCrashes(&c)
 	if c.WithFaults > 0 && !w.workload.Bulk.HasGivenUp() {
 		c.Snapshots.FirstLongSeed = nemesis.FirstLongHistory(w.file)
+		c.Snapshots.FirstLargeSeed = nemesis.FirstLargeData(w.file)
 	}
 	c.Refused = w.counts.refused
 	if most := w.file.MaxDown; most > 0 && most < int64(w.config.Servers) {

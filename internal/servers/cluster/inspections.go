@@ -22,6 +22,9 @@ func (w *world) addInspector() *workload.Inspection {
 	w.addNode(workplan.Inspector)
 	w.stage.Clients = w.stage.Clients[:w.config.Plan.Clients] // so that no fault cuts it off
 	how := &workload.Inspection{Operation: r.Inspection.Operation, Every: w.file.Timeout, Life: w.lifeToInspect}
+	if w.switches.LargeData > 0 { // a server may hash all of its state each time
+		how.Every *= 4
+	}
 	how.Covers = func(server sim.ProcID) bool { return w.node(workplan.Inspector).asks(w.node(server)) }
 	how.AwaitsReplicas = !w.switches.Control && !w.switches.ReadsAtOnce
 	how.IsReady = w.Ready

@@ -3,7 +3,10 @@ package cluster
 import (
 	"time"
 
+	"raftsim/faults"
 	"raftsim/internal/engine/linux/sockets"
+	"raftsim/internal/run/stage"
+	"raftsim/internal/servers/bulk"
 	"raftsim/sim"
 )
 
@@ -36,5 +39,30 @@ func (n *node) lagsBehind(ev sim.Event) bool {
 	l.last++
 	ev.At = l.last
 	w.stage.Kernel.Schedule(ev)
+	return true
+}
+
+// slowLinks is the state of the lines slow-link.
+type slowLinks struct {
+	to     faults.Side
+	freeAt map[sim.Subject]sim.Time // by connection: when its last packet arrives
+	waited map[uint32]bool          // the packets that have had their delay
+}
+
+// slowsDown lets a packet arrive after the earlier bytes of its connection and its own, and reports whether it did.
+func (n *node) slowsDown(ev sim.Event) bool {
+	s, l := &n.world.stage, &n.world.bulk.slow
+	p := s.Network.Packet(ev.Payload)
+	if n.isClient() || !l.to.Has(n.Proc) || p.From > stage.ClientBase || l.waited[ev.Payload] {
+		delete(l.waited, ev.Payload)
+		return false
+	}
+	if l.waited == nil {
+		l.freeAt, l.waited = map[sim.Subject]sim.Time{}, map[uint32]bool{}
+	}
+	connection := sim.Subject{A: p.From, B: n.Proc, Epoch: p.Label.Epoch}
+	ev.At = max(s.Kernel.Now(), l.freeAt[connection]).Add(time.Duration(len(p.Bytes)) * time.Second / bulk.SlowRate)
+	l.freeAt[connection], l.waited[ev.Payload] = ev.At, true
+	s.Kernel.Schedule(ev)
 	return true
 }

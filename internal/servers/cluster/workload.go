@@ -26,7 +26,7 @@ func (w *world) newWorkload(v *sim.Vocabulary, c contract.Config) *workload.Work
 		load.Assertions = append(load.Assertions, w.built.Of(r)[0].Assertions...)
 	}
 	if f.Progress > 0 {
-		load.Progress = &workload.Progress{Within: f.Progress, Majority: w.majority.look}
+		load.Progress = &workload.Progress{Within: f.Progress + w.timeForLargeData(), Majority: w.majority.look}
 	}
 	if w.diversion == nil {
 		load.Repeat = w.repeater(v, c)

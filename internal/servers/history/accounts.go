@@ -14,7 +14,10 @@ func (log *Log) Accounts() []checker.Account {
 	var all []checker.Account
 	for _, o := range slices.Concat(log.History, log.BulkHistory) {
 		if o.Verb.Does != workplan.Unjudged || o.Verb.IsTransaction() || log.Plan.Model == workplan.OwnModel {
-			a := o.account()
+			short := *o
+			short.Value, short.Seen, short.List = Short(o.Value), Short(o.Seen), shortAll(o.List)
+			short.Old = Short(o.Old)
+			a := short.account()
 			a.Weak = log.Plan.Weak() && (o.Verb.Does == workplan.Reads || o.Verb.Does == workplan.ReadsLog)
 			all = append(all, a)
 		}

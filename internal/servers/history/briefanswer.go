@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"strings"
+
+	"raftsim/checker/recorded"
 )
 
 // An answer can quote a long request before its outcome. So the deep values of a long answer are cut first.
@@ -13,6 +16,24 @@ const (
 	deepLevel     = 4   // as that of the request in {"calls": [{"request": {...}, "outcome": {...}}]}
 	longestDeep   = 60
 )
+
+// Short returns a value for reports. A large one becomes one word with its size and its checksum, so that two of them still differ.
+func Short(value string) string {
+	const large = 4096 // bytes
+	if len(value) <= large {
+		return value
+	}
+	return fmt.Sprintf("%.12s...%d-bytes-crc-%08x", value, len(value), crc32.ChecksumIEEE([]byte(value)))
+}
+
+func shortAll(values []string) (short []string) {
+	for _, value := range values {
+		short = append(short, Short(value))
+	}
+	return short
+}
+
+func show(value string) string { return recorded.Show(content(Short(value))) }
 
 // briefAnswer returns a JSON value for people.
 func briefAnswer(answer []byte) string {

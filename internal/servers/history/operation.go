@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/checker/recorded"
 	"raftsim/internal/servers/messages"
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workplan"
@@ -82,9 +81,9 @@ func (o *Operation) What() string {
 	text := WithKey(o.Name, o.Key)
 	switch o.Verb.Does {
 	case workplan.Writes, workplan.Appends, workplan.Enqueues, workplan.Acks:
-		return text + " " + recorded.Show(content(o.Value))
+		return text + " " + show(o.Value)
 	case workplan.Swaps:
-		return fmt.Sprintf("%s from %s to %s", text, recorded.Show(content(o.Old)), recorded.Show(content(o.Value)))
+		return fmt.Sprintf("%s from %s to %s", text, show(o.Old), show(o.Value))
 	}
 	return text
 }
@@ -133,15 +132,15 @@ func (o *Operation) AnswerText() string {
 	if t := cmp.Or(o.Whole, o); t.Verb.IsTransaction() {
 		return t.readsText()
 	}
-	switch does := o.Verb.Does; {
+	switch does, list := o.Verb.Does, shortAll(o.List); {
 	case does == workplan.Reads:
-		return recorded.Show(content(o.Seen))
-	case len(o.List) > 6:
-		return fmt.Sprintf("[%s ... %s] (%d values)", o.List[0], strings.Join(o.List[len(o.List)-4:], " "), len(o.List))
-	case does == workplan.Takes && len(o.List) == 0:
+		return show(o.Seen)
+	case len(list) > 6:
+		return fmt.Sprintf("[%s ... %s] (%d values)", list[0], strings.Join(list[len(list)-4:], " "), len(list))
+	case does == workplan.Takes && len(list) == 0:
 		return "nothing"
 	case does == workplan.ReadsLog, does == workplan.Takes:
-		return fmt.Sprint(o.List)
+		return fmt.Sprint(list)
 	case o.Refused():
 		return "refused"
 	case o.Did || string(o.Answer) == "null":

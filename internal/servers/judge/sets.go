@@ -63,7 +63,7 @@ func (k *keyHistory) lossesInSet(read *history.Operation) (first, last checker.V
 		return first, last
 	}
 	lossOf := func(add *history.Operation) checker.Violation {
-		text := fmt.Sprintf("%s lacks %d of its acknowledged elements at all servers, such as %s", read.Key, len(lost), add.Value)
+		text := fmt.Sprintf("%s lacks %d of its acknowledged elements at all servers, such as %s", read.Key, len(lost), history.Short(add.Value))
 		return k.run.lossOf(add, add, read).named(unmarked(checker.Durability, WriteLost, text, []*history.Operation{read, add}))
 	}
 	return lossOf(lost[0]), lossOf(lost[len(lost)-1])

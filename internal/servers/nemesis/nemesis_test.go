@@ -182,7 +182,7 @@ func TestSeedsDrawEachProfileAndFamily(t *testing.T) {
 	if got, want := distinct(families), distinct(FaultNames()); got != want {
 		t.Errorf("seeds draw the families %s, want %s", got, want)
 	}
-	if got, want := distinct(profiles), "dense elections forwards leader log long-history majorities minority old-leader plain races requests snapshots sweep winners"; got != want {
+	if got, want := distinct(profiles), "dense elections forwards large-data leader log long-history majorities minority old-leader plain races requests snapshots sweep winners"; got != want {
 		t.Errorf("seeds draw the profiles %s, want %s", got, want)
 	}
 }

@@ -54,6 +54,7 @@ type planner struct {
 	snapshots map[sim.ProcID]int // before the first round
 	bursts    bool               // one is planned or under way
 	wasCut    bool               // a burst has used up the work of the run, so a further round would have no writes
+	hasLarge  bool               // the large writes are planned or under way
 	round     int
 	away      sim.ProcID
 	awayBy    sim.Purpose
@@ -120,9 +121,7 @@ func (p *planner) goAway(at, length int64, how sim.Purpose) {
 // comeBack plans the other steps, and returns their end.
 func (p *planner) comeBack(at int64) int64 {
 	own := faults.SideOf(p.away)
-	if p.awayBy != 0 { // or else TCP would bring all that the server has missed, and only after a long wait
-		p.add(PurposeReset, p.away, sim.Value{At: at + 1, N: ResetServers})
-	}
+	p.reconnect(at)
 	at += p.timeouts(2, 4)
 	if p.endsAtReturn() {
 		return p.faultsEnd()
@@ -141,6 +140,13 @@ func (p *planner) comeBack(at int64) int64 {
 		at += p.timeouts(2, 3)
 	}
 	return at
+}
+
+// reconnect keeps TCP from bringing all that the server has missed, and only after a long wait.
+func (p *planner) reconnect(at int64) {
+	if p.awayBy != 0 {
+		p.add(PurposeReset, p.away, sim.Value{At: at + 1, N: ResetServers})
+	}
 }
 
 // endsAtReturn reports whether a run has only the first two steps. A later election would help a server whose snapshot is stuck.
@@ -182,7 +188,7 @@ func mayPlan(f *clusterfile.File, p sim.Purpose) bool {
 // isPlanned reports whether the planner proposes values for a purpose.
 func (n *Nemesis) isPlanned(p sim.Purpose) bool {
 	isOfRounds := p == PurposeReset || slices.Contains(waysAway(), p) || slices.Contains(restarts(), p)
-	return p == PurposeBulk || p == PurposeTimeJump || IsSetup(p) || p == PurposeHold || isOfRounds && n.focus.hasRounds
+	return p == PurposeBulk || p == PurposeTimeJump || p == PurposeSlowLink || IsSetup(p) || p == PurposeHold || isOfRounds && n.focus.hasRounds
 }
 
 func (p *planner) anyServer() sim.ProcID { return p.servers[p.words.Below(uint64(len(p.servers)))] }

@@ -16,6 +16,8 @@ type Way struct {
 	Formed bool // faults begin when the cluster has formed, and the run ends a timeout after its last response
 	Wide   bool // most operations, with like weights, and at most fewServers
 	Sweep  bool // the profile is sweep, and each kind of file at a call of the disk is a place of its own
+	// LargeData is the bytes of the large values among the bulk writes. Above 0, the profile is large-data.
+	LargeData int
 }
 
 // Switches has all such lines of a run.
@@ -43,7 +45,7 @@ func (s *Switches) HadFrequentSnapshots() bool { return s.frequent != nil && *s.
 // WayIn returns the way of a case. The noise needs it before the fates can be asked.
 func WayIn(lines []sim.Disturbance) Way {
 	has := func(p sim.Purpose) bool { return slices.Contains(lines, switchLine(p)) }
-	return Way{Formed: has(purposeFormed), Wide: has(purposeWide), Sweep: has(seedflags.PurposeSweep)}
+	return Way{Formed: has(purposeFormed), Wide: has(purposeWide), Sweep: has(seedflags.PurposeSweep), LargeData: int(valueIn(lines, purposeLargeData).N)}
 }
 
 // lines returns the lines that each new case with this way has.
@@ -54,6 +56,9 @@ func (w Way) lines() (all []sim.Disturbance) {
 	if w.Sweep {
 		all = append(all, switchLine(seedflags.PurposeSweep))
 	}
+	if w.LargeData > 0 {
+		all = append(all, sim.Disturbance{Key: keyOf(purposeLargeData), Value: sim.Value{N: int64(w.LargeData)}})
+	}
 	return append(all, switchLine(purposeFormed), switchLine(seedflags.PurposeWindowWaits))
 }
 
@@ -62,6 +67,7 @@ func (n *Nemesis) ReadSwitches() Switches {
 	s := Switches{Way: n.draw.Way, Waited: n.waited, fates: n.fates}
 	for _, p := range [...]sim.Purpose{
 		purposeFormed, purposeWide, seedflags.PurposeSweep, seedflags.PurposeWindowWaited, purposeKeyWrites, purposeKeyBytes, purposeKeyJump,
+		purposeLargeData,
 	} {
 		if n.isListed(keyOf(p)) {
 			s.ask(p)
@@ -129,7 +135,7 @@ func switchSpecs() []sim.Spec {
 			Words: func(_ *sim.Vocabulary, d sim.Disturbance) string { return "the window begins after " + lengthOf(d) },
 		},
 	}
-	all = append(all, snapshotKeySpecs()...)
+	all = append(append(all, largeDataSpec()), snapshotKeySpecs()...)
 	for i := range all {
 		all[i].Unlisted = true
 	}

@@ -13,14 +13,14 @@ import (
 	"strings"
 )
 
-const maxAnswerBytes = 1 << 20
+const maxAnswerBytes = 16 << 20
 
 // OwnError is a limit of this client, or a request that it cannot make. It says nothing about the server.
 type OwnError struct{ Cause error }
 
 func (e OwnError) Error() string { return e.Cause.Error() }
 
-var errTooLong error = OwnError{errors.New("the answer is longer than 1 MiB")}
+var errTooLong error = OwnError{errors.New("the answer is longer than 16 MiB")}
 
 // answer is what a server has sent.
 type answer struct {

@@ -40,6 +40,9 @@ const (
 
 func (ch *watchCheck) lags(c *client) bool {
 	p := ch.Plan
+	if ch.Bulk.HasLargeValues() { // a watch may have a lower limit than a read
+		return false
+	}
 	return p.Has(workplan.Watch) && !ch.of(c).ended && p.Chooses(c.kind, workplan.IndexOf(p.Verbs, workplan.Watch))
 }
 

@@ -24,8 +24,8 @@ const (
 	// Env belongs into the environment of every process. It makes the Antithesis SDK report to the workload.
 	Env = "ANTITHESIS_SDK_LOCAL_OUTPUT=" + antithesisPath
 
-	version = 2       // of the messages of package simclient
-	maxLine = 8 << 20 // bytes of a message
+	version = 2        // of the messages of package simclient
+	maxLine = 32 << 20 // bytes of a message
 )
 
 // Open opens a device for a process. It returns nil if the path is not one of the workload. A read of a
@@ -212,6 +212,8 @@ func (d *device) dispatch(m *messages.Message) messages.Reply {
 	case m.Is == "responded":
 		d.takeResponder(m)
 		return messages.Reply{}
+	case m.Is == "mistake" && w.Bulk.TriesLarge(d.proc):
+		return w.Bulk.Serve(d.bulk, m)
 	case m.Is == "mistake" && bulk.IsClient(d.proc):
 		w.misuse(d.proc, "%.500s. This client makes bulk writes to further keys: bulk_writes = 0 under [snapshots] turns them off", sim.Printable(m.Text))
 	case m.Is == "mistake":

@@ -27,7 +27,8 @@ type finalScans struct {
 func (ch *transactionCheck) lags(c *client) bool {
 	p := ch.Plan
 	mayBeOld := !p.Isolation.RealTime() && p.Has(workplan.Scan) && p.Chooses(c.kind, workplan.IndexOf(p.Verbs, workplan.Scan))
-	return mayBeOld && ch.scans[c.id-1].done < len(c.servers) && !ch.config.Control
+	isSmall := !ch.Bulk.HasLargeValues() // a listing of all values may be above a limit
+	return mayBeOld && isSmall && ch.scans[c.id-1].done < len(c.servers) && !ch.config.Control
 }
 
 func (ch *transactionCheck) planFinal(c *client, part finalPart) bool {

@@ -301,7 +301,7 @@ func TestMisuseIsNoViolation(t *testing.T) {
 		"out of turn":                                   func(b *bench) { b.send(b.Open(c1, clientPath), ok(1)) },
 		"writes `hello` to /dev/raftsim":                func(b *bench) { b.Open(c1, clientPath).Write([]byte("hello\n")) },
 		"another release":                               func(b *bench) { b.Open(c1, clientPath).Write([]byte(`{"Version":3}` + "\n")) },
-		"more than 8 MiB":                               func(b *bench) { b.Open(c1, clientPath).Write(make([]byte, maxLine+1)) },
+		"more than 32 MiB":                              func(b *bench) { b.Open(c1, clientPath).Write(make([]byte, maxLine+1)) },
 		"c2 has a Judge, but only that of c1": func(b *bench) {
 			b.send(b.Open(c1+1, clientPath), messages.Message{Is: "run", Operations: run.Operations, Judge: true})
 			b.send(b.Open(c1, clientPath), run)

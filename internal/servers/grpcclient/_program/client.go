@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"math"
 	"net"
 	"os"
 	"strings"
@@ -102,7 +103,7 @@ func ownError(format string, args ...any) error {
 func (c *caller) exchange(ctx context.Context, channel *grpc.ClientConn, method protoreflect.MethodDescriptor, request proto.Message,
 	each func(requests.Reply) bool) (messages [][]byte, err error) {
 	kind := &grpc.StreamDesc{ClientStreams: method.IsStreamingClient(), ServerStreams: true}
-	stream, err := channel.NewStream(ctx, kind, "/"+methods.NameOf(method), grpc.ForceCodec(rawReplies{}))
+	stream, err := channel.NewStream(ctx, kind, "/"+methods.NameOf(method), grpc.ForceCodec(rawReplies{}), grpc.MaxCallRecvMsgSize(math.MaxInt32))
 	if err != nil {
 		return nil, err
 	}

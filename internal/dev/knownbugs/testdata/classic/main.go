@@ -43,6 +43,7 @@ func main() {
 		s.useLeases()
 	}
 	s.transport.stops = c.stops
+	s.transport.hearsPart = s.awaitRest
 	s.transport.start(c.name, c.peers, s.step)
 	log.Println("listening for peers")
 	go s.tick()

@@ -20,6 +20,8 @@ type transport struct {
 	queues map[string]chan message // by peer
 	heard  sync.Map                // by peer: the time of its last message
 
+	hearsPart func() // of a large message
+
 	stops    bool // at SIGTERM
 	stopping atomic.Bool
 }
@@ -81,7 +83,7 @@ func (t *transport) transmit(peer string, queue <-chan message) {
 				break
 			}
 			c.SetWriteDeadline(time.Now().Add(maxSilence))
-			err := json.NewEncoder(c).Encode(m)
+			err := json.NewEncoder(largeWriter{c, queue}).Encode(m)
 			if err == nil {
 				break
 			}
@@ -122,7 +124,7 @@ func drain(queue <-chan message) {
 
 func (t *transport) receive(c net.Conn, deliver func(message)) {
 	defer c.Close()
-	decoder := json.NewDecoder(c)
+	decoder := json.NewDecoder(largeReader{c, t.hearsPart})
 	for {
 		var m message
 		err := decoder.Decode(&m)

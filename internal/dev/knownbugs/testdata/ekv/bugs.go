@@ -14,6 +14,8 @@ const (
 
 	// Snapshots
 	bugConfState bug = "confstate" // a restart forgets the members of its snapshot, so the next snapshot has none
+	bugDeadline  bug = "deadline"  // a snapshot of any size has two seconds for its transfer
+	bugMsgLimit  bug = "msglimit"  // a server drops each message above 4 MiB
 	bugNoReport  bug = "noreport"  // the leader never learns whether a snapshot was sent
 
 	// Storage
@@ -26,7 +28,7 @@ const (
 	bugReuseID    bug = "reuseid"    // each start gives its requests the same ids
 )
 
-var bugs = []bug{bugNone, bugConfState, bugNoReport, bugIndexFirst, bugSendFirst, bugVoteSync, bugReadNoWait, bugReuseID}
+var bugs = []bug{bugNone, bugConfState, bugDeadline, bugMsgLimit, bugNoReport, bugIndexFirst, bugSendFirst, bugVoteSync, bugReadNoWait, bugReuseID}
 
 var planted []bug
 

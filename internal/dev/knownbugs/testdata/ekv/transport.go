@@ -16,6 +16,7 @@ import (
 const (
 	queuedMessages = 256 // for each server
 	dialTimeout    = time.Second
+	bytesOfTimeout = 1 << 20 // a write gets a further timeout for so many
 )
 
 // transport carries the messages of Raft, over one connection to each server. It drops those that it cannot send.
@@ -42,10 +43,13 @@ func startTransport(node raft.Node, hosts []string) *transport {
 
 func (t *transport) receive(connection net.Conn) {
 	defer connection.Close()
-	in := bufio.NewReader(connection)
+	in, options := bufio.NewReader(connection), protodelim.UnmarshalOptions{MaxSize: -1}
+	if has(bugMsgLimit) {
+		options.MaxSize = 0 // the default of the library
+	}
 	for {
 		m := new(pb.Message)
-		if err := protodelim.UnmarshalFrom(in, m); err != nil {
+		if err := options.UnmarshalFrom(in, m); err != nil {
 			return
 		}
 		if m.GetType() == pb.MsgProp {
@@ -110,8 +114,13 @@ func (l *link) write(m *pb.Message) (err error) {
 			return err
 		}
 	}
-	l.connection.SetWriteDeadline(time.Now().Add(requestTimeout))
-	_, err = l.connection.Write(protowire.AppendBytes(nil, must(proto.Marshal(m))))
+	encoded := protowire.AppendBytes(nil, must(proto.Marshal(m)))
+	timeout := requestTimeout * time.Duration(1+len(encoded)/bytesOfTimeout)
+	if m.GetType() == pb.MsgSnap && has(bugDeadline) {
+		timeout = 2 * time.Second
+	}
+	l.connection.SetWriteDeadline(time.Now().Add(timeout))
+	_, err = l.connection.Write(encoded)
 	if err != nil {
 		l.connection.Close()
 		l.connection = nil

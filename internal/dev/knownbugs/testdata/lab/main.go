@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -103,6 +104,9 @@ var idle = map[string]chan net.Conn{}
 func call(peer string, a args) (r reply, ok bool) {
 	var c net.Conn
 	var err error
+	if a.Kind != "vote" && largeCalls[peer].Load() > 0 {
+		return r, false
+	}
 	select {
 	case c = <-idle[peer]:
 	default:
@@ -111,7 +115,9 @@ func call(peer string, a args) (r reply, ok bool) {
 		}
 	}
 	c.SetDeadline(time.Now().Add(time.Second))
-	if json.NewEncoder(c).Encode(a) != nil || json.NewDecoder(c).Decode(&r) != nil {
+	out := &largeWriter{Conn: c, calls: largeCalls[peer]}
+	defer out.end()
+	if json.NewEncoder(out).Encode(a) != nil || json.NewDecoder(c).Decode(&r) != nil {
 		c.Close()
 		return r, false
 	}
@@ -125,7 +131,7 @@ func call(peer string, a args) (r reply, ok bool) {
 
 func serve(rf *raft, c net.Conn) {
 	defer c.Close()
-	for in, out := json.NewDecoder(c), json.NewEncoder(c); ; {
+	for in, out := json.NewDecoder(largeReader{c, rf}), json.NewEncoder(c); ; {
 		var a args
 		if in.Decode(&a) != nil || out.Encode(rf.handle(a)) != nil {
 			return
@@ -139,6 +145,7 @@ func main() {
 	rf := &raft{me: *me, peers: strings.Split(*peers, ","), applyCh: make(chan applied)}
 	for _, peer := range rf.peers {
 		idle[peer] = make(chan net.Conn, 2)
+		largeCalls[peer] = new(atomic.Int64)
 	}
 	rf.begin()
 	kv := &service{rf: rf, data: map[string]string{}, waiting: map[int]chan result{}}

@@ -1,0 +1,31 @@
+package nemesis
+
+import (
+	"slices"
+	"testing"
+
+	"raftsim/internal/servers/clusterfile"
+)
+
+func TestSeedsWithLargeData(t *testing.T) {
+	cluster, single, without := fileWith(t, ""), fileWith(t, ""), fileWith(t, "[snapshots]\nbulk_writes = 0")
+	single.Lineups = append(single.Lineups[:0], single.Servers[:1])
+	for f, want := range map[*clusterfile.File][]uint64{cluster: {47, 100, 153, 206, 259}, single: {47, 258}, without: nil} {
+		var got []uint64
+		for seed := range uint64(300) {
+			if way := WayIn(MixedCase(f, seed).Overrides); way.LargeData > 4<<20 && Of(f, seed, way).Name == largeData.Name {
+				got = append(got, seed)
+			}
+		}
+		if first := FirstLargeData(f); !slices.Equal(got, want) || first != append(got, 0)[0] {
+			t.Errorf("got the seeds %v, want %v; the summary names seed %d", got, want, first)
+		}
+	}
+	if old := Of(cluster, FirstLargeData(cluster), Way{Formed: true}); old.Name == largeData.Name {
+		t.Error("a stored case without the line has that profile")
+	}
+	cluster.Servers[0].Memory = 64 << 20
+	if bytes := WayOf(cluster, FirstLargeData(cluster)).LargeData; bytes != 1<<20 {
+		t.Errorf("a server with little memory gets %d bytes", bytes)
+	}
+}
