@@ -200,9 +200,9 @@ func (ch *Writers) valueOf(o bulkOperation) string {
 	return padded(value, size)
 }
 
-// padded adds random letters, because servers compress their data.
+// padded adds random letters, because servers compress their data. Without vowels, they spell no word that raftsim looks for in a log.
 func padded(value string, size int) string {
-	const letters = "abcdefghijklmnopqrstuvwxyzABCDEF"
+	const letters = "bcdfghjklmnpqrstvwxzBCDFGHJKLMNP"
 	if len(value) >= size {
 		return value
 	}

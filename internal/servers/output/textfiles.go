@@ -21,7 +21,8 @@ type textFiles []textFile
 
 // written is a native.Config.FileWritten.
 func (all *textFiles) written(name string, b []byte) {
-	if bytes.IndexByte(b, 0) >= 0 {
+	isData := len(b) > Kept && !logName.MatchString(name)
+	if isData || bytes.IndexByte(b, 0) >= 0 {
 		return
 	}
 	at := slices.IndexFunc(*all, func(f textFile) bool { return f.name == name })
