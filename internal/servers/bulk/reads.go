@@ -25,8 +25,9 @@ import (
 // on later faults, or shrink could not drop them.
 
 const (
-	readsAtLeader = 40
-	mostSuspects  = 3 // during the faults, and again after them
+	readsAtLeader   = 40
+	largestAtLeader = 1 << 20 // bytes; larger values are costly, so only the final reads have them
+	mostSuspects    = 3       // during the faults, and again after them
 )
 
 // bulkReads has the reads that are still to do, and the suspects.
@@ -69,7 +70,7 @@ func (ch *Writers) Leads(server sim.ProcID) {
 		r.queue = append(r.queue, bulkRead{key: key, server: server})
 	}
 	for key, k := range slices.Backward(ch.keys.all) {
-		if len(r.queue) < most && (k.isNearEvent || k.isInUse) {
+		if len(r.queue) < most && (k.isNearEvent || k.isInUse) && k.size < largestAtLeader {
 			r.queue = append(r.queue, bulkRead{key: key, server: server})
 		}
 	}

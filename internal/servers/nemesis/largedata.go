@@ -3,7 +3,6 @@ package nemesis
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"raftsim/internal/run/stage"
 	"raftsim/internal/servers/bulk"
@@ -38,9 +37,9 @@ var largeData = Profile{
 // largeSeedsOf keeps these runs at about a tenth of a campaign's time.
 func largeSeedsOf(f *clusterfile.File) histories {
 	if slices.Max(f.ServerCounts()) < fewServers {
-		return histories{first: 47, period: 211}
+		return histories{first: 65, period: 211}
 	}
-	return histories{first: 47, period: 53}
+	return histories{first: 65, period: 71}
 }
 
 // FirstLargeData returns the first seed that has large data, or 0 if no seed of the file has.
@@ -108,14 +107,15 @@ func (p *planner) comeBackSlowly(at int64) {
 	p.add(PurposeSlowLink, p.away, sim.Value{At: at - 1, N: 1})
 	p.reconnect(at)
 	at += p.timeouts(2, 2)
+	p.prolong(at)
 	way := pickPermitted(p.file, &p.words, []sim.Purpose{PurposeMinorityKill, PurposeMinorityPower, PurposeMinorityCut})
 	if p.file.Inspector() == nil && way != 0 {
 		at += int64(bulk.TimeFor(p.draw.LargeData, 0) / 2)
+		p.prolong(at + 1)
 		other := p.servers[int(p.away)%len(p.servers)]
 		p.planLine(way, sim.Value{At: at, N: int64(other) + 1})
 		p.planned = append(p.planned, p.firstSetup()...)
 	}
-	p.prolong(at + int64(time.Millisecond))
 }
 
 func largeDataSpec() sim.Spec {
