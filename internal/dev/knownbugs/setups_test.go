@@ -206,7 +206,7 @@ func TestRunAfterAFixMeetsTheDemandsOfTakeHolders(t *testing.T) {
 func TestFigure8OfTheManual(t *testing.T) {
 	enterRoot(t)
 	lines := []string{"setting batch = 1"}
-	for line := range strings.Lines(string(must(os.ReadFile("internal/servers/nemesis/README.md")))) {
+	for line := range strings.Lines(string(must(os.ReadFile("docs/reference/fault-lines.md")))) {
 		if strings.HasPrefix(line, "    elect #") {
 			lines = append(lines, strings.TrimSpace(line))
 		}

@@ -29,8 +29,7 @@ func Released() string { return os.Getenv("RAFTSIM_RELEASED") }
 // manual has the pages of the manual: those in docs, and those that stand beside the code that they describe.
 var manual = []string{
 	"docs/*/*.md", "checker/recorded/README.md", "cmd/simrun/cli/README.md", "faults/README.md",
-	"internal/*/README.md", "internal/*/*/README.md", "raft/server/*.md", "scenarios/README.md", "internal/tools/export/README.md",
-	"internal/tools/view/README.md",
+	"internal/*/README.md", "internal/*/*/README.md", "raft/server/*.md", "scenarios/README.md",
 	"scenarios/hosted/examples/README.md", "scenarios/hosted/simclient/*.md", "internal/tools/measure/wan.md",
 }
 

@@ -40,7 +40,7 @@ const (
 	swapFollowers // a follower that was connected is cut off
 	stallFollower // the disk of one follower hangs for 2 to 4 timeouts
 
-	// These come at the event. README.md describes those without a comment.
+	// These come at the event. The manual describes those without a comment.
 	cutLeader
 	cutLeaderLate // it is cut off one timeout later
 	pauseLeader
