@@ -36,9 +36,9 @@ var guides = map[string]guide{
 			"$night":       "night=2027-03-31",
 		},
 	},
-	"ci/engines.md": {leftOut: map[string]string{"simrun.sh watch": "it needs a running night and S3, which .ci/nightly slurm has"}},
-	"raft/seeds.md":                     {folder: "docs/counter", replace: []string{"$(git rev-parse HEAD)", "156f758806dd20ffb713ed887a6d4a82e0839415"}},
-	"servers/python-client.md":          {},
+	"ci/engines.md":            {leftOut: map[string]string{"simrun.sh watch": "it needs a running night and S3, which .ci/nightly slurm has"}},
+	"raft/seeds.md":            {folder: "docs/counter", replace: []string{"$(git rev-parse HEAD)", "156f758806dd20ffb713ed887a6d4a82e0839415"}},
+	"servers/python-client.md": {},
 	"failures/edits.md": {
 		prepare: fixedBug,
 		replace: []string{"FILE", lostFile},
