@@ -40,6 +40,10 @@ type Core interface {
 	// Snapshotted reports a durable snapshot of the state machine. The core may forget the entries
 	// that it replaces. Status().FirstIndex is the first entry that is still needed. The server
 	// deletes older snapshots, except those for which SnapshotPinned returns true.
+	//
+	// A server that joins may take a snapshot before it has applied a change of the membership. Then
+	// meta.ConfState is empty, also in InitialState.Snapshot after a restart. The core must not send
+	// a snapshot without a configuration. It can ignore such a snapshot, and keep the entries.
 	Snapshotted(now int64, meta raft.SnapshotMeta)
 	SnapshotPinned(index uint64) bool
 	// ConfState returns the configuration after the entry at index. That entry is the last applied

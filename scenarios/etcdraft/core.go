@@ -96,7 +96,7 @@ func NewCore(cfg raft.Config, now int64, initial raft.InitialState) (server.Core
 		_, err := c.store.CreateSnapshot(s.Index, toConfState(&s.ConfState), nil)
 		must(err)
 	}
-	c.snapshots.last = initial.Snapshot
+	c.snapshots.last, c.snapshots.first = initial.Snapshot, raft.ConfState{Voters: initial.FirstVoters}
 	must(c.store.SetHardState(&raftpb.HardState{Term: &hs.Term, Vote: &hs.Vote, Commit: &hs.Commit}))
 	var err error
 	c.raw, err = etcd.NewRawNode(newConfig(cfg, c.store, initial.Applied, true))

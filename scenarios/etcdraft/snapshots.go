@@ -13,6 +13,7 @@ import (
 // snapshot goes. This file sends it in pieces, one at a time, and collects the pieces that arrive.
 type snapshots struct {
 	last       raft.SnapshotMeta // the newest of this server
+	first      raft.ConfState    // the configuration with which the cluster began
 	sending    []sending
 	arriving   raft.SnapshotMeta
 	got        uint64          // bytes of it
@@ -47,11 +48,16 @@ func (c *Core) SnapshotPinned(index uint64) bool {
 	return slices.ContainsFunc(c.snapshots.sending, func(s sending) bool { return s.meta.Index == index })
 }
 
-// sendSnapshot begins to send the newest snapshot.
+// sendSnapshot begins to send the newest snapshot. If this server has joined, and took the snapshot before it
+// applied any change of the membership, the snapshot has no configuration. The first one was still in effect then.
 func (c *Core) sendSnapshot(to, term uint64) raft.Message {
 	s := &c.snapshots
+	meta := s.last
+	if meta.ConfState.IsEmpty() {
+		meta.ConfState = s.first
+	}
 	s.sending = slices.DeleteFunc(s.sending, func(old sending) bool { return old.to == to })
-	s.sending = append(s.sending, sending{to: to, term: term, meta: s.last})
+	s.sending = append(s.sending, sending{to: to, term: term, meta: meta})
 	return c.piece(&s.sending[len(s.sending)-1])
 }
 

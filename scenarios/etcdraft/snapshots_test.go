@@ -7,7 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/tools/campaign"
 	"raftsim/raft"
+	"raftsim/raft/server"
+	"raftsim/scenarios"
 )
 
 // shipment carries a snapshot from n1 to n2.
@@ -99,5 +102,49 @@ func TestTransferSurvivesFaults(t *testing.T) {
 		if x.follower.snapshots.complete == nil || !bytes.Equal(x.stored, x.data) {
 			t.Errorf("seed %d: the follower has %q", seed, x.stored)
 		}
+	}
+}
+
+// A server that joins takes a snapshot before it knows a configuration. It sends that snapshot with the first
+// configuration, also after a restart.
+func TestSnapshotBeforeTheFirstChange(t *testing.T) {
+	first, own := []uint64{1, 2, 3}, raft.SnapshotMeta{Index: 1, Term: 1, Size: 1}
+	cfg := raft.Config{ID: 4, ElectionTimeout: time.Second, HeartbeatInterval: 100 * time.Millisecond}
+	for name, initial := range map[string]raft.InitialState{
+		"taken":     {Entries: []raft.Entry{{Index: 1, Term: 1}}},
+		"recovered": {Snapshot: own, Offset: 1, OffsetTerm: 1, Applied: 1},
+	} {
+		initial.HardState, initial.FirstVoters = raft.HardState{Term: 1, Commit: 1}, first
+		core, err := NewCore(cfg.WithDefaults(), 0, initial)
+		if err != nil {
+			t.Fatal(err)
+		}
+		core.Snapshotted(0, own)
+		if m := core.(*Core).sendSnapshot(5, 1); m.Index != own.Index || !slices.Equal(m.Conf.Voters, first) {
+			t.Errorf("%s: the snapshot of entry %d has the voters %v", name, m.Index, m.Conf.Voters)
+		}
+	}
+}
+
+// TestCorpus passes this case. A core that does not know the first configuration must fail it.
+func TestSnapshotWithoutVotersIsFound(t *testing.T) {
+	withoutFirstVoters := func(cfg raft.Config, now int64, initial raft.InitialState) (server.Core, error) {
+		initial.FirstVoters = nil
+		return NewCore(cfg, now, initial)
+	}
+	file, err := campaign.Read(catalogue(t), "testdata/seeds/snapshot-before-the-first-change.seed")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cat, err := scenarios.NewCatalogue(scenarios.With(withoutFirstVoters, Abilities())...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	res, err := scenarios.NewRunner(cat).Run(file.Case, scenarios.RunOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := "CFG/committed-config-differs"; res.Signature != want {
+		t.Errorf("got %q, want %s", res.Signature, want)
 	}
 }
