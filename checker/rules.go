@@ -80,6 +80,8 @@ var rules = [...]row{
 		"An append names the entry before it in the leader's log; it names an entry that this log does not have (paper §5.3)."},
 	{LogMatching, "term-decreases", toAccept,
 		"Terms never decrease along a log; an entry has a lower term than the one before it (paper §5.3)."},
+	{LogMatching, "invalid-state", toAccept,
+		"A Raft that reports its state has terms and indexes that describe a log; they are negative, or the log cannot be read (paper Figure 2)."},
 	{LogMatching, "snapshot-of-no-entry", toInstall,
 		"A snapshot ends with an entry that some log held; this one ends with an entry that no log held (paper §7)."},
 

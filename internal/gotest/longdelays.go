@@ -119,10 +119,20 @@ func (w *world) againOrLonger(exit native.Exit) []string {
 }
 
 func (w *world) wantsLongDelays() bool {
-	isOver := w.stopped || w.err != nil || w.stage.Unfinished != nil
+	isOver := w.stopped || w.err != nil || w.stage.Unfinished != nil || w.lacksTime()
 	isForOneFailure := w.trace != nil || w.kept != nil && w.kept.found
 	hasLines := slices.ContainsFunc(w.config.Overrides, func(d sim.Disturbance) bool { return isLong(d.Key) })
 	return !isOver && !isForOneFailure && (hasLines || w.config.Noisy && w.flags.MaxDelay > 0)
+}
+
+// timedCaller is a sim.Stopper whose search has a limit of real time.
+type timedCaller interface{ IsTimeOver() bool }
+
+// lacksTime reports whether the run ends without further starts. It is false if another run must be the same: that of a seed
+// file, or the one that checks a program with C.
+func (w *world) lacksTime() bool {
+	caller, isTimed := w.config.Bounds.Stop.(timedCaller)
+	return isTimed && w.stage.Findings.Total() == 0 && caller.IsTimeOver() && !w.system.hasC()
 }
 
 // argumentsForOnly returns those of a start with only some of the tests that have begun, or nil if there can be no such start.
@@ -137,7 +147,7 @@ func (w *world) argumentsForOnly(tests map[string]bool) []string {
 
 // nextLongStart runs the tests that an early end of the program has cut off.
 func (w *world) nextLongStart(exit native.Exit) []string {
-	if w.stopped || w.err != nil || w.stage.Unfinished != nil || w.stage.Ended() {
+	if w.stopped || w.err != nil || w.stage.Unfinished != nil || w.stage.Ended() || w.lacksTime() {
 		return nil
 	}
 	_, w.err = w.output.end(exit)

@@ -13,7 +13,8 @@ import (
 // ballot is the term and the vote of a server. Servers are numbers of checker.Cluster, and 0 means that it has not voted.
 //
 // The field for the vote does not always show a vote that the server has granted. Many Rafts carry it into the next term, clear
-// it when they step down, or put the leader there. None of that does harm, unless a second vote follows.
+// it when they step down, put the leader there, or put themselves there for a pre-vote. None of that does harm, unless a second
+// vote follows.
 //
 // A new leader can reach the others before it unlocks. So the field may already name the leader if that server has the votes
 // of a majority. A real vote is needless then, and neither of the two binds the server.
@@ -82,6 +83,7 @@ func (s *server) nextBallot(old ballot, st *state, field uint64) ballot {
 	case field == s.node && (st.isCandidate || st.isLeader):
 		next.granted, next.isSpare = field, false
 	case field == 0, field == old.field: // it has cleared its vote, or kept it
+	case field == s.node && old.term == st.term: // a pre-candidate does not stand in this term
 	case field != s.node && field == s.group.cluster.Leader(st.term):
 	default:
 		next.granted, next.isSpare = field, s.seen.isSpare

@@ -20,6 +20,7 @@ const (
 	isStoring
 	isStored
 	isMistake
+	isUnreadable
 )
 
 const partBallot, partLog = 1, 2
@@ -60,6 +61,11 @@ type reader struct {
 }
 
 var errFormat = errors.New("its message has the format of another release: use the package that came with this simrun")
+
+// invalidState is the error of a state that no Raft can have. The Raft is wrong, or the function that reads it.
+type invalidState string
+
+func (e invalidState) Error() string { return string(e) }
 
 func (r *reader) fail(err error) {
 	if r.err == nil {
@@ -106,12 +112,12 @@ func (r *reader) texts() (all []string) {
 // natural checks a term or an index.
 func (r *reader) natural(field string, n int) uint64 {
 	if n < 0 {
-		r.fail(fmt.Errorf("%s is %d: it must not be negative. If the Raft counts from 0, add 1", field, n))
+		r.fail(invalidState(fmt.Sprintf("%s is %d, and must not be negative", field, n)))
 	}
 	return uint64(n)
 }
 
-// parse also returns the kind and the Raft of a message that has an error.
+// parse also returns the kind, the Raft and the ID of a message that has an error.
 func parse(bytes []byte) (m message, err error) {
 	r := &reader{rest: bytes}
 	if r.number() != version {
@@ -136,6 +142,10 @@ func parse(bytes []byte) (m message, err error) {
 		m.write = r.number()
 	case isMistake:
 		r.fail(errors.New(r.text()))
+	case isUnreadable:
+		m.id = r.text()
+		m.group = r.text()
+		r.fail(invalidState("the state cannot be read: " + r.text()))
 	default:
 		r.fail(errFormat)
 	}
@@ -156,8 +166,11 @@ func (r *reader) state() (s state) {
 		s.base.term = r.natural("SnapshotTerm", term)
 	}
 	s.last = r.natural("LastIndex", r.number())
-	if s.last < s.base.index || s.last >= checker.MaxEntries {
-		r.fail(fmt.Errorf("LastIndex is %d: it must be at least SnapshotIndex, which is %d, and below %d", s.last, s.base.index, checker.MaxEntries))
+	if s.last < s.base.index {
+		r.fail(invalidState(fmt.Sprintf("LastIndex is %d, and must be at least SnapshotIndex, which is %d", s.last, s.base.index)))
+	}
+	if s.last >= checker.MaxEntries {
+		r.fail(fmt.Errorf("LastIndex is %d: it must be below %d", s.last, checker.MaxEntries))
 	}
 	s.hasVoters = r.flag()
 	s.voters = r.texts()

@@ -5,6 +5,7 @@
 //
 //   - A report from a write may show half a step. It is evidence for a quorum, and binds the server to nothing.
 //   - An unlock binds the server to what it has stored. With the option StoresLater, the end of a write does.
+//   - The first change of an instance may be its constructor's, which needs no lock. See mayBeInConstructor.
 //   - An instance that the test has crashed may still respond, so its reports are only evidence too.
 //   - ballot.go says which votes bind, and log.go which entries do no harm.
 //
@@ -96,6 +97,7 @@ func (p *Process) runsTests() bool { return p.machine.Proc == 0 }
 func (p *Process) Take(r Report) {
 	m, err := parse(r.Message)
 	in, isKnown := p.instances[m.raft]
+	invalid, isInvalid := errors.AsType[invalidState](err)
 	switch {
 	case isKnown && in == nil:
 		return
@@ -108,6 +110,8 @@ func (p *Process) Take(r Report) {
 	case in != nil && (in.isCrashed || in.server.group.isOver) && err != nil:
 		p.instances[m.raft] = nil // a stopped instance may have dropped its state
 		return
+	case isInvalid:
+		err = p.takeInvalid(&r, &m, invalid)
 	case in != nil && err == nil:
 		err = in.take(&r, &m)
 	}
@@ -115,6 +119,41 @@ func (p *Process) Take(r Report) {
 		_, calls := r.Where()
 		p.checker.config.Mistake(fmt.Errorf("package raftstate, in %s: %s. See %s", calls, sim.Printable(err.Error()), Page))
 	}
+}
+
+// takeInvalid blames the calls of package raftstate only for the first state of a server. A later one depends on the run.
+func (p *Process) takeInvalid(r *Report, m *message, why invalidState) error {
+	s, moment := p.restarted(r, m), "at the start"
+	if in := p.instances[m.raft]; in != nil {
+		s, moment = in.server, "in a step"
+	}
+	if s == nil {
+		return fmt.Errorf("in the first state of a server, %w. Terms and indexes are 0 in a new Raft; if yours counts from -1, add 1", why)
+	}
+	p.instances[m.raft] = nil
+	g := s.group
+	if g.isOver {
+		return nil
+	}
+	g.found = nil
+	s.violate(checker.LogMatching, ruleInvalidState, checker.Evidence{}, "%s", sim.Printable(string(why)))
+	g.publish(s, r, moment)
+	// The server goes on without reports, so nothing is known about its next start.
+	s.crash()
+	s.isWiped, g.hasUnseen = true, true
+	g.excuse(checker.ExemptUnseenServers)
+	return nil
+}
+
+// restarted returns the server that a message starts again, or nil.
+func (p *Process) restarted(r *Report, m *message) *server {
+	for _, g := range p.checker.groups {
+		s := g.byID[m.id]
+		if s != nil && s.instance != nil && g.name == m.group && g.begun == p.clusters[r.Cluster] {
+			return s
+		}
+	}
+	return nil
 }
 
 func (p *Process) beginCluster(r *Report, servers int) {

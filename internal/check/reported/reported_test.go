@@ -24,6 +24,7 @@ import (
 //	s3/1 l1,2x    the snapshot, and the terms of the entries after it; a letter is another command
 //	m0,1 o0,1,2   the voters, and the old ones
 //	write unlock start later crash wipe storing storing-vote done
+//	unreadable    the function that reads the state panics; after restart, it does so in Watch
 //
 // Without one of the last words, it writes and unlocks. The servers 0, 1 and 2 have started before.
 const (
@@ -37,7 +38,14 @@ const (
 
 func TestHarmfulBreaches(t *testing.T) {
 	for _, c := range []struct{ rule, script string }{
-		{"term-not-stored", "0 t1 unlock"},
+		{"term-not-stored", "0 t1; 0 t2 unlock"},
+		{"term-not-stored", "0 t1 v0 C unlock"},
+		{"term-not-stored", "0 t1 v0 C; 1 t1 v0 unlock"},
+		{"term-not-stored", elected + "2 t1 unlock; 2 l1 unlock"},
+		{"term-not-stored", elected + "1 crash start; 0 t2 v0 C; 1 t2 unlock"},
+		{"commit-without-quorum", elected + "1 crash start; 0 l1; 1 l1 unlock; 0 c1"},
+		{"two-votes-in-term", "0 t1 v0 C; 2 t1 v2 C; 1 t1 v0; 1 v1; 1 v2"},
+		{"two-votes-in-term", "0 t1 v0 C; 2 t1 v2 C; 1 t1 v0; 1 v1; 1 crash start; 1 v2"},
 		{"vote-not-stored", "0 t1 v0 C; 1 t1; 1 v0 unlock"},
 		{"log-not-stored", elected + "0 l1 unlock"},
 		{"log-not-stored", deposed + "0 l2,2,2 unlock"},
@@ -123,6 +131,10 @@ func TestHarmlessBreaches(t *testing.T) {
 		"a change follows the commit of another":          committed + "3 start; 0 l1,1 m0,1; 1 l1,1; 0 c2; 0 l1,1,1 m0,1,3",
 		"a change is undone before its commit":            committed + "0 l1,1 m0,1; 0 l1,1,1 m0,1,2",
 		"two changes count when they are applied":         committed + "3 start; 0 l1,1,1; 1 l1,1,1; 0 c3; 0 m0,1; 0 m0,1,3",
+		"a pre-candidate names itself":                    elected + "1 v1; 1 crash start; 1 t2 C; 2 t2 v1; 1 L",
+		"a pre-candidate votes after all":                 "0 t1 v0 C; 1 t1; 1 v1 unlock; 1 v0; 0 L",
+		"a constructor raises the term":                   elected + "0 crash F start; 0 t2 v unlock write unlock",
+		"a constructor appends, after its own unlock":     "0 c1 unlock; 0 l0 unlock write unlock",
 		"a leader wins its term again":                    elected + "0 F; 0 L",
 		"the commit index falls":                          committed + "0 c0",
 		"the commit index is beyond the log":              committed + "2 t1 c1",
@@ -203,6 +215,7 @@ func TestARunSaysWhichRulesItHasChecked(t *testing.T) {
 func TestViolationsNameTheServers(t *testing.T) {
 	for want, script := range map[string]string{
 		"1 of 3 voters of {s0 s1 s2}, without those of s0, s1": "2 t1 v2 C; 2 L",
+		"responded before its write":                           elected + "0 l1; 0 c1",
 		"s1: term 1: the vote for s0 was stored, now":          elected + "1 crash v start",
 	} {
 		if p := play(t, script); len(p.found) == 0 || !strings.Contains(p.found[0].Detail, want) {
@@ -225,9 +238,9 @@ func TestServersOfSeveralKindsMustNameTheirClusters(t *testing.T) {
 
 func TestMistakes(t *testing.T) {
 	for want, script := range map[string]string{
-		`two Rafts of one cluster have the ID "0"`: "0 start",
-		`the candidate "0" has the Vote "host:0"`:  "0 t1 vhost:0 C",
-		"SnapshotIndex is -1":                      "0 s-1/0",
+		`two Rafts of one cluster have the ID "0"`:     "0 start",
+		`the candidate "0" has the Vote "host:0"`:      "0 t1 vhost:0 C",
+		"first state of a server, SnapshotIndex is -1": "3 s-1/0 start",
 	} {
 		if p := play(t, script); p.mistake == nil || !strings.Contains(p.mistake.Error(), want) {
 			t.Errorf("%s: got %v, want %s", script, p.mistake, want)
@@ -237,6 +250,17 @@ func TestMistakes(t *testing.T) {
 	for length := range whole {
 		if _, err := parse(whole[:length]); err == nil {
 			t.Errorf("%d of %d bytes are a message", length, len(whole))
+		}
+	}
+}
+
+// A run goes on after a known finding, and the reports that it lacks from then on must accuse nobody.
+func TestALaterInvalidStateIsAFinding(t *testing.T) {
+	const goesOn = "; 0 l1,1; 0 c2; 1 crash t0 v s0/0 l start"
+	for _, script := range []string{"1 s-1/0", "1 t-1 unlock", "1 s1/-1", "1 crash s-1/0 start", "1 unreadable", "1 crash restart unreadable"} {
+		p := play(t, committed+script+goesOn)
+		if len(p.found) != 1 || p.found[0].Rule != ruleInvalidState || p.found[0].Test != "TestRaft" || p.mistake != nil {
+			t.Errorf("%s gives %v %v", script, p.found, p.mistake)
 		}
 	}
 }
@@ -358,6 +382,10 @@ func (p *player) act(s *scripted, word string) bool {
 	case "storing", "storing-vote":
 		s.write, s.parts = p.numbers, map[string]int{"storing": partBallot | partLog, "storing-vote": partBallot}[word]
 		p.send(s.message(isStoring))
+	case "restart":
+		s.raft = p.numbers
+	case "unreadable":
+		p.send(withText(encoded(version, isUnreadable, s.raft), s.id, "", "index out of range"))
 	case "done":
 		p.send(encoded(version, isStored, s.raft, s.write))
 	case "unlock":

@@ -13,6 +13,7 @@ const (
 	ruleEntryLost     = "acknowledged-entry-lost"
 	ruleEntryRemoved  = "entry-of-term-removed"
 	ruleEntryDiffers  = "entry-differs"
+	ruleInvalidState  = "invalid-state"
 
 	ruleTermNotStored, ruleVoteNotStored, ruleLogNotStored = "term-not-stored", "vote-not-stored", "log-not-stored"
 	ruleFewVotes, ruleFewCopies                            = "elected-without-quorum", "commit-without-quorum"
@@ -23,7 +24,7 @@ var (
 	// ownRules hold for each server, whatever the others have forgotten.
 	ownRules = []string{
 		ruleTwoVotes, ruleVoteForgotten, "term-went-back", "leader-overwrites", "leader-truncates", ruleOlderLog, "old-term-commit",
-		ruleEntryLost, ruleTermNotStored, ruleVoteNotStored, ruleLogNotStored, ruleFewVotes, "two-changes-at-once",
+		ruleEntryLost, ruleTermNotStored, ruleVoteNotStored, ruleLogNotStored, ruleFewVotes, "two-changes-at-once", ruleInvalidState,
 	}
 	// sharedRules rely on the votes and entries of all servers.
 	sharedRules = []string{
@@ -56,7 +57,7 @@ func (g *group) hasChecked(rule string) bool {
 	return g.cluster.Elections() > 0 && !g.isExcused
 }
 
-// adviceOn names the mistake in the reports that can break a rule too.
+// adviceOn names the causes that a violation does not show, and the mistake in the reports that can break its rule too.
 func (s *server) adviceOn(rule string) string {
 	switch rule {
 	case ruleTermNotStored, ruleVoteNotStored, ruleLogNotStored:
@@ -64,9 +65,13 @@ func (s *server) adviceOn(rule string) string {
 	case ruleEntryDiffers:
 		return ". If a command may differ between servers, let State.Entry return nil in its place"
 	case ruleFewVotes, ruleFewCopies:
-		if !s.members.isReported {
-			return ". If some servers do not vote, or the members change, report State.Voters"
+		const causes = ". A server may have responded before its write, or the leader may have counted an old response"
+		if s.members.isReported {
+			return causes
 		}
+		return causes + ". State.Voters is needed only if the members change, or some do not vote"
+	case ruleInvalidState:
+		return ". Its earlier states were valid. If the Raft is right here, correct the function that Watch gets"
 	}
 	return ""
 }

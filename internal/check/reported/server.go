@@ -51,6 +51,8 @@ type instance struct {
 	storesLater  bool
 	isCrashed    bool
 	isIgnored    bool
+	firstEnd     position       // of its log, at its start
+	hasChanged   bool           // an unlock has shown another term or log than its start
 	writes       map[int]*write // that are under way
 	newestWrite  int            // of those that have stored the ballot
 	waitingVotes []ballot       // see countStored
@@ -86,6 +88,7 @@ func (in *instance) take(r *Report, m *message) (err error) {
 		s.endWrite(m.write)
 	case m.kind == isStart:
 		moment, err = "at the start", s.start(in, &m.state)
+		in.firstEnd = s.log.end()
 	case in.isCrashed && s.dropsLog(&m.state):
 		in.isIgnored = true
 	case m.kind == isStoring:
@@ -224,10 +227,14 @@ func (s *server) step(st *state) error {
 	}
 	s.takeMembers(st)
 	s.takeRole(st)
-	if !s.instance.storesLater {
-		s.checkStored()
+	in := s.instance
+	if !in.storesLater {
+		if !s.mayBeInConstructor(st) {
+			s.checkStored()
+		}
 		s.bind()
 	}
+	in.hasChanged = in.hasChanged || st.term != in.term || s.log.end() != in.firstEnd
 	s.takeCommit(st)
 	s.commitSnapshot(st)
 	return nil
@@ -260,6 +267,18 @@ func (s *server) takeCommit(st *state) {
 	c.Committed(s.node, st.commit)
 	s.told.isFirstToCommit = c.LedgerEnd() > before
 	g.owner.counts.Commits += c.LedgerEnd() - before
+}
+
+// mayBeInConstructor reports whether an unlock may show a change that the constructor is about to store. A constructor needs no
+// lock, because no request reaches its server yet. But a goroutine that it has started can unlock meanwhile.
+//
+// So the first change of a follower may wait for the next unlock, unless it is a vote for another server. A term alone promises
+// nothing, and entries count for a quorum only after their write.
+func (s *server) mayBeInConstructor(st *state) bool {
+	now, stored := s.ballot, s.storedBallot
+	isVoteStored := now.term == stored.term && now.field == stored.field
+	mayHaveVoted := now.field != 0 && now.field != s.node && !isVoteStored
+	return !s.instance.hasChanged && !st.isCandidate && !st.isLeader && !mayHaveVoted
 }
 
 // checkStored checks that the disk has the state at an unlock, after which any goroutine may respond. A vote or entries that

@@ -72,6 +72,20 @@ func findsTheBugOfTheTutorial(t *testing.T) {
 	simrun(t, cli.ExitPass, commandIn(t, small, "explain"), "What the failure needs", "(replicate.go:", "enters term")
 	simrun(t, cli.ExitPass, test+" --max-delay 0", "delays above 0s (--max-delay)")
 
+	// This seed has the finding, and is over its time before the long delays.
+	first := must(filepath.Glob("simrun-out/*[0-9].seed"))[0]
+	seed := strings.TrimSuffix(first[strings.LastIndexByte(first, '-')+1:], ".seed")
+	simrun(t, cli.ExitPass, "test -run Impatient|CutOff --time 1ns --seed "+seed, "delays above 10ms (--max-delay)")
+
+	// A seed file from the middle of a run has all tests.
+	before, only, hasOnly := strings.Cut(string(must(os.ReadFile(first))), "\nonly-test")
+	if !hasOnly {
+		t.Fatalf("%s runs all tests", first)
+	}
+	_, after, _ := strings.Cut(only, "\n")
+	must(0, os.WriteFile("all.seed", []byte(before+"\n"+strings.Replace(after, "# tests: ", "# tests: TestImpatient ", 1)), 0o644))
+	simrun(t, cli.ExitPass, "shrink all.seed --runs 10", "without the other tests", "only-test = TestLeaderIsCutOff")
+
 	must(0, os.WriteFile("a.seed", []byte(seedWithPanic), 0o644))
 	story := simrun(t, cli.ExitPass, "replay --story a.seed", "a.seed: passes")
 	_, long, _ := strings.Cut(story, "=== AGAIN with delays")

@@ -110,7 +110,7 @@ func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *
 	flags.Uint64Var(&t.runs, "runs", 1, "number of seeds; -count is the same")
 	flags.BoolVarP(&t.verbose, "verbose", "v", false, "print the whole output of each run")
 	t.flags.Add(flags)
-	flags.DurationVar(&t.campaign.Time, "time", 0, "search for this long, and end within a tenth more; without --runs, only this ends the command")
+	flags.DurationVar(&t.campaign.Time, "time", 0, "search for this long; apart from the build, end within a tenth more and the runs that have begun, at least one seed of each package; without --runs, only this ends the command")
 	flags.DurationVar(&t.campaign.Shrink, "shrink", usualShrink, "search this long for a smaller case of each failure; 0 for no search")
 	t.campaign.Experiments = usualExperiments
 	flags.Var(&t.campaign.Experiments, "experiments", "look this long for the class of each failure; off, or all for no limit")

@@ -187,6 +187,9 @@ func (a *app) shrinkFile(ctx context.Context, path string, file *scenarios.SeedF
 // firstRun replays the file, and returns the search for its finding, without limits.
 func (a *app) firstRun(ctx context.Context, path string, file *scenarios.SeedFile, limits *shrinkTime, f *shrinkFlags) (*original, shrink.Config, error) {
 	isOwnRule := f.rule == file.Expect.Signature
+	if isOwnRule {
+		a.leaveOutOtherTests(ctx, path, file, limits, f.hang)
+	}
 	r, err := abandon.After(ctx, func() (*campaign.Replayed, error) {
 		return campaign.Replay(a.Catalogue(), file, scenarios.RunOptions{Stop: interrupt.Stopper(ctx), NoRemarks: true}, f.hang)
 	})
@@ -217,6 +220,21 @@ func (a *app) firstRun(ctx context.Context, path string, file *scenarios.SeedFil
 	}
 	search := shrink.Config{Catalogue: campaign.WithoutRemarks(a.Catalogue()), Case: file.Case, Signature: f.rule, Identity: identity}
 	return &original{path: path, run: r.Result, notes: notes}, search, err
+}
+
+// leaveOutOtherTests gives a file the case of campaign.WithOnlyItsTest, if there is one.
+func (a *app) leaveOutOtherTests(ctx context.Context, path string, file *scenarios.SeedFile, limits *shrinkTime, hang time.Duration) {
+	trying, release := limits.until(ctx, endOfFirstRun)
+	defer release()
+	alone, _ := abandon.After(ctx, func() (campaign.Written, error) { // the caller reports an interrupt
+		w, _ := campaign.WithOnlyItsTest(trying, a.Catalogue(), nil, file.Case, file.Expect, hang)
+		return w, nil
+	})
+	limits.beginFirstRun()
+	if alone.Case != nil {
+		file.Case, file.Recorded = alone.Case, nil
+		a.Note(fmt.Sprintf("%s: %s has the finding without the other tests, so they do not run", path, sim.Printable(file.Expect.Test)))
+	}
 }
 
 // smallerCases makes a search, and returns its results from the largest to the smallest. A run without an end loses none of them.

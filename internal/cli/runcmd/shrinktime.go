@@ -32,6 +32,7 @@ type shrinkTime struct {
 	whole time.Duration // 0: there are none
 	begun time.Time
 	run   time.Duration // of the first run, without its experiments
+	first time.Duration // from begun to that run
 
 	experimentsEnd atomic.Int64 // in percent
 	firstTrial     atomic.Int64 // its time since begun, or 0
@@ -75,11 +76,18 @@ func (t *shrinkTime) supervised(ctx context.Context, cat *scenarios.Catalogue, c
 	})
 }
 
+// beginFirstRun forgets the runs before it.
+func (t *shrinkTime) beginFirstRun() {
+	t.first = time.Since(t.begun)
+	t.firstTrial.Store(0)
+}
+
 // endFirstRun notes the length of that run, and reports whether the rest of the time permits a search. A second does not matter.
 func (t *shrinkTime) endFirstRun() (maySearch bool) {
 	if t.run = time.Duration(t.firstTrial.Load()); t.run == 0 {
 		t.run = time.Since(t.begun)
 	}
+	t.run -= t.first
 	rest := t.whole/100*endOfCommand - time.Since(t.begun)
 	return t.whole == 0 || (openingRuns+closingRuns)*t.run <= max(rest, time.Second)
 }

@@ -131,6 +131,9 @@ func (k *keeper) keep(f found) Kept {
 	k.classes[f.Identity] = kept.Diagnosis.Class
 	repeats := f.Signature != signatureOfHang && !isPartial(f.result) && !isCostly(kept.Result)
 	work.Count("confirming its failure", 0)
+	if repeats && k.keepOnlyItsTest(&kept, made) {
+		return c.write(kept)
+	}
 	isLate := k.ctx.Err() != nil && c.diagnoserOf(f.Scenario) != nil // a run of a core takes no time
 	if repeats && !f.isBehind && !isLate {
 		c.repeating(k.ctx, f.result).repeatRun(k.ctx, &kept, made) // after an interrupt, the first run is enough

@@ -40,6 +40,7 @@ type testRuns struct {
 	seed     uint64
 
 	isExperiment bool // see dependence.go
+	isCompared   bool // with a preview that has failed
 
 	attempt
 }
@@ -66,6 +67,7 @@ type runningTest struct {
 // make returns the result of the seed, or its preview.
 func (r *testRuns) make(j job) result {
 	t, last, limit := r.worker.team, j.last, j.limit
+	r.isCompared = last != nil && len(last.violations) > 0
 	var heavy []string
 	if last == nil && t.putsLast(r.index) {
 		heavy, limit = t.heavyIn(r.scenario)
@@ -243,6 +245,9 @@ func (r *testRuns) limitOf(test runningTest, usual time.Duration) time.Duration 
 	}
 	return usual
 }
+
+// IsTimeOver is called by Go tests before they run again with long delays.
+func (r *testRuns) IsTimeOver() bool { return !r.isCompared && r.worker.team.hasLessTimeThan(0) }
 
 // MeasureWith is called by Go tests at the start of a run.
 func (r *testRuns) MeasureWith(used func() time.Duration) { r.used = used }

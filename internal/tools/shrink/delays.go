@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -82,6 +83,20 @@ func (s *search) narrowed(c *scenarios.Case) *scenarios.Case {
 		return with(c, line)
 	}
 	return c
+}
+
+// Narrowed returns some cases with only the test of a violation, or nil if the case cannot be narrower. The first one differs in
+// nothing else. But that test then begins at another time, and may lose the violation. So the others have other random numbers.
+func Narrowed(delays *scenarios.Delays, c *scenarios.Case, v checker.Violation, count int) []*scenarios.Case {
+	only, ok := delays.Narrow(v)
+	if !ok || slices.ContainsFunc(c.Overrides, func(d sim.Disturbance) bool { return d.Key == only.Key }) {
+		return nil
+	}
+	all := []*scenarios.Case{with(c, only)}
+	for seed := 1; seed < count; seed++ {
+		all = append(all, with(c, only, sim.Disturbance{Key: delays.Seed, Value: sim.Value{N: int64(seed)}}))
+	}
+	return all
 }
 
 // struckDelays returns the delays that the run of the best case has come to, in its order.

@@ -61,7 +61,7 @@ const (
 type Raft struct {
 	read        func() State
 	number      int
-	group       string
+	id, group   string
 	storesLater bool
 
 	log      logCopy
@@ -76,7 +76,7 @@ type Raft struct {
 // Watch begins the reports of a server. Call it after the server has loaded its stored state, and before it starts its goroutines.
 //
 // lock is a *sync.Mutex or a *sync.RWMutex, or embeds one. It is held while read runs, so read must not take it. If a Raft
-// has no lock, pass nil and call Report. Watch returns nil outside the simulator.
+// has another lock or none, pass nil and call Report. Watch returns nil outside the simulator.
 func Watch(lock sync.Locker, id interface{}, read func() State, options ...Option) *Raft {
 	if simulator == nil {
 		return nil
@@ -86,12 +86,13 @@ func Watch(lock sync.Locker, id interface{}, read func() State, options ...Optio
 		option(r)
 	}
 	simulator.SimAside(func() {
-		start := r.begin(isStart).text(nameOf(id)).text(r.group).flag(r.storesLater)
+		r.id = nameOf(id)
+		start := r.begin(isStart).text(r.id).text(r.group).flag(r.storesLater)
 		watched, canWatch := lock.(interface{ SimWatch(func()) })
 		if canWatch {
 			watched.SimWatch(r.reportStep)
 		} else if lock != nil {
-			r.giveUp(fmt.Sprintf("the lock is a %T: it must be a *sync.Mutex or a *sync.RWMutex", lock))
+			r.giveUp(fmt.Sprintf("the lock is a %T: it must be a *sync.Mutex or a *sync.RWMutex. For another lock, pass nil, and call Report in its Unlock", lock))
 		}
 		r.report(start, true)
 	})
@@ -118,7 +119,7 @@ func (r *Raft) Storing(parts ...Part) (done func()) {
 	return func() { send(isStored, r.number, func(m message) message { return m.number(write) }) }
 }
 
-// Report takes the place of Unlock in a Raft without a lock. Call it after each step.
+// Report takes the place of Unlock if Watch has got no lock. Call it at the end of each step.
 func (r *Raft) Report() {
 	if r != nil {
 		simulator.SimAside(r.reportStep)

@@ -35,6 +35,7 @@ const (
 	isStoring
 	isStored
 	isMistake
+	isUnreadable
 )
 
 type message []byte
@@ -162,7 +163,8 @@ func (r *Raft) report(m message, isNeeded bool) {
 func (r *Raft) endRead() {
 	r.isInRead = false
 	if reason := recover(); reason != nil {
-		r.giveUp(fmt.Sprint("the state cannot be read: ", reason))
+		r.isBroken = true
+		send(isUnreadable, r.number, func(m message) message { return m.text(r.id).text(r.group).text(fmt.Sprint(reason)) })
 	}
 }
 
