@@ -134,7 +134,7 @@ func TestHarmlessBreaches(t *testing.T) {
 		"a pre-candidate names itself":                    elected + "1 v1; 1 crash start; 1 t2 C; 2 t2 v1; 1 L",
 		"a pre-candidate votes after all":                 "0 t1 v0 C; 1 t1; 1 v1 unlock; 1 v0; 0 L",
 		"a constructor raises the term":                   elected + "0 crash F start; 0 t2 v unlock write unlock",
-		"a constructor appends, after its own unlock":     "0 c1 unlock; 0 l0 unlock write unlock",
+		"a constructor appends, after its own unlock":     "0 c1 unlock; 0 c0 l0 unlock write unlock",
 		"a leader wins its term again":                    elected + "0 F; 0 L",
 		"the commit index falls":                          committed + "0 c0",
 		"the commit index is beyond the log":              committed + "2 t1 c1",

@@ -84,7 +84,10 @@ func findsTheBugOfTheTutorial(t *testing.T) {
 	}
 	_, after, _ := strings.Cut(only, "\n")
 	must(0, os.WriteFile("all.seed", []byte(before+"\n"+strings.Replace(after, "# tests: ", "# tests: TestImpatient ", 1)), 0o644))
-	simrun(t, cli.ExitPass, "shrink all.seed --runs 10", "without the other tests", "only-test = TestLeaderIsCutOff")
+	simrun(t, cli.ExitPass, "shrink all.seed --runs 10", "without the other tests")
+	if !strings.Contains(string(must(os.ReadFile("all-small.seed"))), "\nonly-test") {
+		t.Error("the small case runs all tests")
+	}
 
 	must(0, os.WriteFile("a.seed", []byte(seedWithPanic), 0o644))
 	story := simrun(t, cli.ExitPass, "replay --story a.seed", "a.seed: passes")
