@@ -224,7 +224,7 @@ func (a *app) firstRun(ctx context.Context, path string, file *scenarios.SeedFil
 
 // leaveOutOtherTests gives a file the case of campaign.WithOnlyItsTest, if there is one.
 func (a *app) leaveOutOtherTests(ctx context.Context, path string, file *scenarios.SeedFile, limits *shrinkTime, hang time.Duration) {
-	trying, release := limits.until(ctx, endOfFirstRun)
+	trying, release := limits.until(ctx, endOfSearch) // if these runs take so long, one with all tests is too long anyway
 	defer release()
 	alone, _ := abandon.After(ctx, func() (campaign.Written, error) { // the caller reports an interrupt
 		w, _ := campaign.WithOnlyItsTest(trying, a.Catalogue(), nil, file.Case, file.Expect, hang)
