@@ -29,6 +29,7 @@ func TestFound(t *testing.T) {
 		"answer-of-an-outsider":            "LIVE/later-term-ignored",
 		"leader-with-hanging-disk":         "LIVE/quorum-without-answer",
 		"leader-without-appends":           "LIVE/quorum-without-answer",
+		"reordered-appends-multiply":       "BOUND/messages-without-need",
 		"removed-voter-owes-a-read":        "LIVE/read-without-answer",
 	} {
 		file, err := campaign.Read(cat, filepath.Join("testdata", "found", name+".seed"))

@@ -1,6 +1,7 @@
 package etcdraft
 
 import (
+	"slices"
 	"testing"
 
 	etcd "go.etcd.io/raft/v3"
@@ -69,5 +70,52 @@ func TestSnapshotWithoutItsReceiverIsRefused(t *testing.T) {
 		if taken := !etcd.IsEmptySnap(raw.Ready().Snapshot); taken != (len(voters) == 2) {
 			t.Errorf("n2 takes a snapshot of the voters %v: %v", voters, taken)
 		}
+	}
+}
+
+// The network loses nothing, but delivers the appends of each round trip in reverse order. Each append has one entry. The
+// follower accepts only the first entry that it lacks, and the leader sends all later ones again. So the number of appends grows with the
+// square of the window.
+func TestReorderedAppendsMultiply(t *testing.T) {
+	const window = 8
+	appends := func(isReversed bool) (count int) {
+		leader, leaderLog := voter(t, 1, []uint64{1, 2}, nil, 0)
+		follower, followerLog := voter(t, 2, []uint64{1, 2}, nil, 0)
+		pass := func(from, to *etcd.RawNode, log *storage, isReversed bool) {
+			rd := from.Ready()
+			must(log.Append(rd.Entries))
+			from.Advance(rd)
+			if isReversed {
+				slices.Reverse(rd.Messages)
+			}
+			for _, m := range rd.Messages {
+				count += min(len(m.GetEntries()), 1)
+				must(to.Step(m))
+			}
+		}
+		settle := func() {
+			for leader.HasReady() || follower.HasReady() {
+				pass(leader, follower, leaderLog, isReversed)
+				pass(follower, leader, followerLog, false)
+			}
+		}
+		must(leader.Campaign())
+		settle()
+		count = 0
+		fillsAMessage := make([]byte, 1<<20)
+		for range window {
+			must(leader.Propose(fillsAMessage))
+		}
+		settle()
+		if commit := leader.BasicStatus().GetCommit(); commit != window+1 {
+			t.Errorf("entry %d is committed", commit)
+		}
+		return count
+	}
+	if got := appends(false); got != window {
+		t.Errorf("%d entries need %d appends in their order", window, got)
+	}
+	if got := appends(true); got < window*window/2 {
+		t.Errorf("%d entries need only %d appends in reverse order: the defect is gone", window, got)
 	}
 }

@@ -70,6 +70,7 @@ type Server struct {
 	sent       traffic
 	sentBefore traffic // when the calm began
 	lastBefore uint64  // the last entry of its log at that time
+	arrivals   arrivals
 }
 
 // Events of a run.
@@ -299,8 +300,11 @@ func (n *Server) SyncArrived(done disk.Completion) {
 // PacketArrived is called before MessageArrived, with the time at which the message was sent.
 // hasCopy says that this is the first of two arrivals.
 func (n *Server) PacketArrived(sent sim.Time, hasCopy bool) {
+	if n == nil {
+		return
+	}
+	n.arrivals.current = sent
 	switch {
-	case n == nil:
 	case sent < n.watcher.calm.since:
 		n.watcher.calm.earlier++
 	case hasCopy:
@@ -318,6 +322,7 @@ func (n *Server) MessageArrived(m *raft.Message) {
 		n.accounts.MessageArrived(m)
 		if m.Type == raft.MsgApp && m.Term >= n.Status.Term {
 			n.Reported.AppendTerm = cmp.Or(n.Reported.AppendTerm, m.Term)
+			n.noteOrder()
 		}
 		if m.Type == raft.MsgSnap {
 			n.watcher.progress.ChunkArrived()

@@ -37,6 +37,7 @@ type follower struct {
 	reached  uint64
 	lastRead uint64   // the highest name of its reads that the leader has confirmed
 	searched uint64   // see noteSearch; 0 for none
+	highest  uint64   // the last entry that it was ever sent
 	heardAt  sim.Time // when its last message arrived
 }
 

@@ -40,6 +40,7 @@ type traffic struct {
 	messages, reads uint64
 	bytes           uint64 // data of entries
 	needed          uint64 // the part of it that the followers lacked, as far as the leader could know
+	resent          uint64 // appends whose entries a follower had been sent before, and needed again
 }
 
 // calm is a time in which a leader leads and nothing disturbs its members.
@@ -49,6 +50,20 @@ type calm struct {
 	since   sim.Time
 	earlier uint64 // messages that have arrived since then, and were sent before
 	doubled uint64 // the other messages that have arrived, and of which the network has made a duplicate
+	// isReordered: an append has arrived after one that was sent later.
+	isReordered bool
+}
+
+// arrivals has the times at which two messages to a server were sent.
+type arrivals struct{ current, newestAppend sim.Time }
+
+// noteOrder is called when an append arrives.
+func (n *Server) noteOrder() {
+	a := &n.arrivals
+	if a.current < a.newestAppend {
+		n.watcher.calm.isReordered = true
+	}
+	a.newestAppend = max(a.newestAppend, a.current)
 }
 
 // judgeTraffic is called once per election timeout. leader is nil if there is none.
@@ -91,9 +106,19 @@ func (w *Watcher) judgeMessages(leader *Server, members faults.Side) {
 	sent, allowed, most, by := w.countMessages(leader, members)
 	if sent > allowed {
 		w.AddFinding(checker.Bound, "messages-without-need", by.ID, fmt.Sprintf(
-			"the members have sent each other %d messages since %v, and n%d most of them, %d. Heartbeats, entries, reads and duplicates need at most %d",
-			sent, w.calm.since, by.ID, most, allowed))
+			"the members have sent each other %d messages since %v, and n%d most of them, %d. Heartbeats, entries, reads and duplicates need at most %d%s",
+			sent, w.calm.since, by.ID, most, allowed, w.causeOfExcess(leader, sent-allowed)))
 	}
+}
+
+// causeOfExcess names the cause if reordered appends explain all messages above the bound.
+func (w *Watcher) causeOfExcess(leader *Server, excess uint64) string {
+	const withResponse = 2
+	resent := leader.sent.resent - leader.sentBefore.resent
+	if !w.calm.isReordered || excess > withResponse*resent {
+		return ""
+	}
+	return fmt.Sprintf(". The network has reordered appends, and the leader has sent %d of them again", resent)
 }
 
 // countMessages returns how many messages the members have sent in the calm, and how many they needed at most.
@@ -135,6 +160,10 @@ func (n *Server) judgeBytes() {
 
 // entriesSent adds the data of an append to the traffic of a leader.
 func (n *Server) entriesSent(f *follower, entries []raft.Entry) {
+	if first := entries[0].Index; f.sent < first && first <= f.highest {
+		n.sent.resent++
+	}
+	f.highest = max(f.highest, entries[len(entries)-1].Index)
 	for i := range entries {
 		size := uint64(len(entries[i].Data))
 		n.sent.bytes += size
