@@ -27,7 +27,7 @@ type follower struct {
 	refusal   refusedAppend
 	hint      newestHint
 	waiting   int // appends with entries since its last answer
-	// sent is the last entry that it was sent since it last refused an append, and last is the last
+	// sent is the last entry that it was sent and does not need again, and last is the last
 	// entry of the newest append.
 	sent, last uint64
 	repeats    repeats
@@ -185,6 +185,7 @@ func (n *Server) judgeReplication(m *raft.Message) {
 	switch {
 	case m.Type == raft.MsgSnap:
 		f.last, f.reached = 0, 0
+		f.mayLackAfter(m.Index)
 		if m.Index != f.Snapshot || n.watcher.Config.OwnCore && f.Acked+1 >= n.Status.FirstIndex {
 			f.Snapshot = m.Index
 			n.judgeSnapshotNeeded(f, m)

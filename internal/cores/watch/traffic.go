@@ -14,7 +14,8 @@ import (
 // without losses. Then it compares the sums with what the members needed:
 //
 //   - Each follower needs messages for each heartbeat interval, each entry and each read.
-//   - Each follower needs the data of each entry once.
+//   - Each follower needs the data of each entry once, also of one that was under way when that time began.
+//     After a snapshot, it needs the later entries again, because it may discard its log (paper, Figure 13).
 //   - A message that was sent before that time, or a copy of it, needs one answer when it arrives.
 //   - Each duplicate that the network has made of a later message may cause one answer. Only as many duplicates
 //     count as messages were needed, so that needless messages cannot raise their own bound without limit.
@@ -78,6 +79,9 @@ func (w *Watcher) judgeTraffic(leader *Server, members faults.Side) {
 	w.calm = calm{leader: leader, since: w.Run.Now()}
 	if leader != nil {
 		w.calm.term = leader.Status.Term
+		for i := range leader.followers {
+			leader.followers[i].mayLackAfter(0)
+		}
 	}
 	for _, n := range w.servers {
 		n.sentBefore, n.lastBefore = n.sent, n.Reported.Last
@@ -173,6 +177,9 @@ func (n *Server) entriesSent(f *follower, entries []raft.Entry) {
 		}
 	}
 }
+
+// mayLackAfter lets the entries after an index count as needed once more, unless the follower has acknowledged them.
+func (f *follower) mayLackAfter(index uint64) { f.sent = min(f.sent, max(index, f.Acked)) }
 
 // owesNothing reports whether no rule waits for a leader, and its cluster has sent no more than it needs.
 func (n *Server) owesNothing(members faults.Side) bool {
