@@ -21,6 +21,7 @@ func TestFound(t *testing.T) {
 	for name, signature := range map[string]string{
 		"single-voter-reads-behind-commit": "LIN/read-behind-commit",
 		"removed-leader-refuses-vote":      "LIVE/no-leader",
+		"removed-leader-blocks-two-voters": "LIVE/quorum-without-answer",
 		"removal-forgotten":                "LIVE/no-leader",
 		"old-voters-commit-two-changes":    "LIVE/no-leader",
 		"old-voters-elect-a-second-leader": "LC/missing-commitment",

@@ -141,6 +141,66 @@ func electedAfter(t *testing.T, change raftpb.ConfChangeType, newer bool) bool {
 	return false
 }
 
+// The same with two voters that remain. The leader replaces itself by a new server through a joint configuration, and steps
+// down when its end is committed. The others have that entry, but not its commit, so both need the vote of the removed leader.
+func TestRemovedLeaderKeepsTwoVotersFromAnElection(t *testing.T) {
+	const leader, old, added = 1, 2, 3
+	const entered, left = 3, 4 // the entries that begin and end the joint configuration
+	enter := single(raftpb.ConfChangeAddNode, added)
+	enter.Changes = append(enter.Changes, single(raftpb.ConfChangeRemoveNode, leader).Changes...)
+	enter.Transition = raftpb.ConfChangeTransitionJointExplicit.Enum()
+	changes := map[uint64]*raftpb.ConfChangeV2{entered: enter, left: {}}
+	for _, newer := range []bool{false, true} {
+		var servers [added + 1]*etcd.RawNode
+		var disks [added + 1]*storage
+		for id := uint64(leader); id <= added; id++ {
+			servers[id], disks[id] = voter(t, id, []uint64{leader, old}, normal(1), 1)
+		}
+		// settle delivers all messages but the appends that go beyond the end of the joint configuration, or bring its commit.
+		settle := func() {
+			for range 20 {
+				for id := leader; id <= added; id++ {
+					rd := servers[id].Ready()
+					must(disks[id].Append(rd.Entries))
+					for _, e := range rd.CommittedEntries {
+						if change := changes[e.GetIndex()]; change != nil {
+							servers[id].ApplyConfChange(change)
+						}
+					}
+					servers[id].Advance(rd)
+					for _, m := range rd.Messages {
+						isLost := m.GetType() == raftpb.MsgApp && (m.GetCommit() >= left || m.GetIndex()+uint64(len(m.GetEntries())) > left)
+						if !isLost {
+							must(servers[m.GetTo()].Step(m))
+						}
+					}
+				}
+			}
+		}
+		must(servers[leader].Campaign())
+		settle()
+		must(servers[leader].ProposeConfChange(enter))
+		settle()
+		must(servers[leader].ProposeConfChange(changes[left]))
+		if newer {
+			must(servers[leader].Propose([]byte("newer")))
+		}
+		settle()
+		if st := servers[leader].BasicStatus(); st.RaftState != etcd.StateFollower || st.GetCommit() != left {
+			t.Fatalf("the removed leader is %v and has committed %d, want a follower and %d", st.RaftState, st.GetCommit(), left)
+		}
+		elected := false
+		for _, id := range []int{old, added, leader, old, added, leader} {
+			must(servers[id].Campaign())
+			settle()
+			elected = elected || servers[id].BasicStatus().RaftState == etcd.StateLeader
+		}
+		if elected == newer {
+			t.Errorf("the removed leader has a newer entry: %v; a server was elected: %v", newer, elected)
+		}
+	}
+}
+
 // A server has removed the only other one, and that one is gone. It restarts without the last commit
 // index, which need not be synced. So it takes back the removal, and waits for a vote that never comes.
 func TestRemovalIsForgotten(t *testing.T) {

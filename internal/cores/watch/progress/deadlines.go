@@ -43,16 +43,7 @@ func (j *Judge) DeadlineReached(number int) {
 // completed a new write. exemptions.go has the exceptions.
 func (j *Judge) judgeProgress() {
 	if j.Run.Leader() == 0 && !j.excusesMissingLeader() && !j.excusesByChange() {
-		why := ""
-		switch {
-		case j.formerVotersDecide():
-			why = "; the voters need the votes of removed servers or learners"
-		case j.votersLackTheLog():
-			why = "; the former voters have left before any new voter had an entry"
-		case j.outdatedVotersStayAhead():
-			why = "; a voter in an old configuration stays ahead in terms of a voter that it does not know"
-		}
-		j.AddFinding(checker.Liveness, "no-leader", 0, fmt.Sprintf("no leader %v %s%s", j.Run.Now().Sub(sim.Time(j.Config.Window)), j.Run.AfterFaults(), why))
+		j.AddFinding(checker.Liveness, "no-leader", 0, fmt.Sprintf("no leader %v %s%s", j.Run.Now().Sub(sim.Time(j.Config.Window)), j.Run.AfterFaults(), j.whyNoLeader()))
 	}
 	j.judgeWrites()
 }
@@ -69,6 +60,21 @@ func (j *Judge) judgeWrites() {
 			return
 		}
 	}
+}
+
+// whyNoLeader names what keeps the voters from an election. It returns "" if there is a leader, or no cause that it knows.
+func (j *Judge) whyNoLeader() string {
+	switch {
+	case j.Run.Leader() != 0:
+		return ""
+	case j.formerVotersDecide():
+		return "; the voters need the votes of removed servers or learners"
+	case j.votersLackTheLog():
+		return "; the former voters have left before any new voter had an entry"
+	case j.outdatedVotersStayAhead():
+		return "; a voter in an old configuration stays ahead in terms of a voter that it does not know"
+	}
+	return ""
 }
 
 // formerVotersDecide reports whether no running voter can win an election without servers that do

@@ -147,7 +147,7 @@ func (j *Judge) judgeWaits() {
 			j.AddAgainst(pendingOf(cl),
 				checker.Liveness, "quorum-without-answer", 0, fmt.Sprintf(
 					"c%d has had no answer for %v, since %v. In this time it could reach %v, %s%s",
-					cl.ID(), waited, since, quorum, state, j.uselessLeader(quorum, since)+j.formerVoterLeads()))
+					cl.ID(), waited, since, quorum, state, j.uselessLeader(quorum, since)+j.formerVoterLeads()+j.whyNoLeader()))
 			p.next = sim.Never
 			return
 		}

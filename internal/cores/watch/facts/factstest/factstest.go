@@ -65,9 +65,12 @@ func (CalmRun) CutSince(sim.ProcID, sim.ProcID) sim.Time      { return sim.Never
 func (CalmRun) MembershipSettled() bool                       { return true }
 func (CalmRun) Leader() sim.ProcID                            { return 0 }
 func (CalmRun) Voters() faults.Side                           { return faults.SideOf(1, 2, 3) }
+func (r CalmRun) Members() (voters, learners faults.Side)     { return r.Voters(), 0 }
 
 // RunningHost is a server that works.
 type RunningHost struct{ facts.Host }
 
 func (RunningHost) Running() bool { return true }
 func (RunningHost) Paused() bool  { return false }
+
+func (RunningHost) Configuration() raft.ConfState { return raft.ConfState{Voters: []uint64{1, 2, 3}} }
