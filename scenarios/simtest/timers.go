@@ -11,27 +11,25 @@ import (
 // those in the runtime's time.go.
 
 type timer struct {
-	lock          uintptr
-	states        [4]uint8
-	blocked, rand uint32
-	when, period  int64 // when is 0 for a stopped timer
-	f             func()
-	argument      [2]uintptr
-	sequence      uintptr
-	owner         *timers
+	_     uintptr    // lock
+	_     [3]uint32  // states, blocked goroutines and a random number
+	when  int64      // 0 for a stopped timer
+	_     int64      // period
+	_     [4]uintptr // function, argument and sequence number
+	owner *timers
 }
 
 // timers has the timers of one bubble. Use it only in that bubble, while its other goroutines are blocked.
 type timers struct {
-	lock uintptr
+	_    uintptr // lock
 	heap []struct {
 		timer *timer
 		when  int64 // out of date after a Reset
 	}
-	length, stopped uint32
-	race            uintptr
-	first           atomic.Int64 // of the heap
-	firstReset      atomic.Int64 // of the timers that have been reset, or 0
+	_          [2]uint32    // counts
+	_          uintptr      // for the race detector
+	first      atomic.Int64 // of the heap
+	firstReset atomic.Int64 // of the timers that have been reset, or 0
 }
 
 // timersOfBubble returns nil if this release of Go has other fields.
@@ -40,8 +38,8 @@ func timersOfBubble() *timers {
 	defer probe.Stop()
 	when := time.Now().UnixNano() + 1
 	t := &(*struct {
-		channel unsafe.Pointer
-		isReady bool
+		_ uintptr // channel
+		_ bool
 		timer
 	})(unsafe.Pointer(probe)).timer
 	if t.when != when || t.owner == nil || t.owner.first.Load() != when {
