@@ -249,7 +249,7 @@ var table = []room{
 	{name: "internal/servers/grpcclient", floor: 6, imports: []string{"internal/engine/build", "internal/run/tether", "internal/servers/requests", "sim"}},
 	{name: "internal/servers/clusterfile", floor: 6, below: 6, imports: []string{"internal/servers/grpcclient", "internal/servers/requests", "internal/servers/workplan", "internal/servers/messages", "internal/servers/bulk", "internal/crash/logs"}},
 	{name: "internal/servers/nemesis", floor: 6, below: 5, imports: []string{
-		"internal/servers/clusterfile", "internal/servers/workload", "internal/servers/workplan", "internal/servers/bulk", "internal/engine/linux/...", "internal/engine/native", "scenarios",
+		"internal/servers/clusterfile", "internal/servers/workload", "internal/servers/workplan", "internal/servers/bulk", "internal/servers/messages", "internal/engine/linux/...", "internal/engine/native", "scenarios",
 	}},
 	{name: "internal/servers/journal", floor: 6, below: 5, imports: []string{"internal/engine/build", "internal/engine/linux/...", "internal/engine/native", "internal/run/origin"}},
 	{name: "internal/servers/output", floor: 6, below: 5, imports: []string{"internal/crash/...", "internal/engine/native", "internal/servers/journal", "internal/servers/requests"}},

@@ -52,7 +52,8 @@ func TestSeedsDrawServersAndKeys(t *testing.T) {
 			t.Fatalf("calm has %d servers", calm)
 		}
 	}
-	if servers[3]+servers[5] != 300 || servers[5] < 30 || servers[5] > 70 || keys[0]+keys[1] > 0 || slices.Contains(keys[2:], 0) {
+	const withLargeData = 4 // their usual clients rest, and have one key
+	if servers[3]+servers[5] != 300 || servers[5] < 30 || servers[5] > 70 || keys[0]+keys[1] != withLargeData || slices.Contains(keys[2:], 0) {
 		t.Errorf("runs by servers: %v, by keys: %v", servers, keys)
 	}
 }

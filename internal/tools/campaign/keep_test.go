@@ -155,7 +155,8 @@ func TestTotalsAddEveryField(t *testing.T) {
 	if n < 550 {
 		t.Fatalf("only %d counters found", n)
 	}
-	one.Evidence.Snapshots.FirstLongSeed = 0 // it counts nothing
+	s := &one.Evidence.Snapshots
+	s.FirstLongSeed, s.FirstLargeSeed, s.LargestValue, s.LargestState = 0, 0, 0, 0 // they count nothing
 	var sum Totals
 	sum.Merge(&one)
 	sum.Merge(&one)
