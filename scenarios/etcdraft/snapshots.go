@@ -72,24 +72,20 @@ func (c *Core) piece(s *sending) raft.Message {
 // response, or the follower has lost pieces in a restart. So the leader goes back to it, but leaves the
 // piece to repeatPieces: late and duplicated responses must not multiply the pieces.
 func (c *Core) pieceAnswered(m *raft.Message) {
-	for i := range c.snapshots.sending {
-		s := &c.snapshots.sending[i]
-		if s.to != m.From || s.term != m.Term || s.meta.Index != m.Index {
-			continue
-		}
-		s.silent = 0
-		hasMore := m.Offset > s.sent
-		s.sent = m.Offset
-		if !hasMore {
-			return
-		}
-		if s.sent < s.meta.Size {
-			c.snapshots.messages = append(c.snapshots.messages, c.piece(s))
-			return
-		}
+	isMeant := func(s sending) bool { return s.to == m.From && s.term == m.Term && s.meta.Index == m.Index }
+	i := slices.IndexFunc(c.snapshots.sending, isMeant)
+	if i < 0 {
+		return
+	}
+	s := &c.snapshots.sending[i]
+	s.silent = 0
+	hasMore := m.Offset > s.sent
+	s.sent = m.Offset
+	if hasMore && s.sent < s.meta.Size {
+		c.snapshots.messages = append(c.snapshots.messages, c.piece(s))
+	} else if hasMore {
 		c.snapshots.sending = slices.Delete(c.snapshots.sending, i, i+1)
 		c.raw.ReportSnapshot(m.From, etcd.SnapshotFinish)
-		return
 	}
 }
 
