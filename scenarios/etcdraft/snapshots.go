@@ -52,12 +52,11 @@ func (c *Core) SnapshotPinned(index uint64) bool {
 // applied any change of the membership, the snapshot has no configuration. The first one was still in effect then.
 func (c *Core) sendSnapshot(to, term uint64) raft.Message {
 	s := &c.snapshots
-	meta := s.last
-	if meta.ConfState.IsEmpty() {
-		meta.ConfState = s.first
+	if s.last.ConfState.IsEmpty() {
+		s.last.ConfState = s.first
 	}
 	s.sending = slices.DeleteFunc(s.sending, func(old sending) bool { return old.to == to })
-	s.sending = append(s.sending, sending{to: to, term: term, meta: meta})
+	s.sending = append(s.sending, sending{to: to, term: term, meta: s.last})
 	return c.piece(&s.sending[len(s.sending)-1])
 }
 
