@@ -79,7 +79,7 @@ func TestReportsAboutABinary(t *testing.T) {
 	script.Dir = source
 	must(script.Output())
 	const campaign = "--cluster . campaign calm --shrink 0 --workers 1 --seeds 1-2"
-	simrun(t, cli.ExitPass, campaign, "atomics", "gives_up")
+	simrun(t, cli.ExitPass, campaign+" -v", "atomics", "gives_up")
 	edit("cluster.toml", `"sync"`, `"random"`)
 	simrun(t, cli.ExitNotDeterministic, campaign, "RDRAND")
 	edit("cluster.toml", `"random"`, `"refused"`)
