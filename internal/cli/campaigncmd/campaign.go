@@ -125,7 +125,7 @@ did not end.`,
 	flags.StringVar(&f.seeds, "seeds", "1-100", "`range` of seeds: A-B, A- (from A on), one seed, or random; 1- with --time")
 	usage.AddSeedNames(cmd, "seeds")
 	flags.StringVar(&f.shard, "shard", "", "run only part `I/N` of the seeds, like 2/3; together, the parts 1/N to N/N make all runs")
-	flags.DurationVar(&f.time, "time", 0, "search for this long; apart from the build, end within a tenth more and the runs that have begun (at least one run is made, and each stored case is replayed); without a last seed, scenarios that find more bugs get more runs")
+	flags.DurationVar(&f.time, "time", 0, "search for this long, plus a tenth, the build and the runs that have begun (at least one, and each stored case); without a last seed, scenarios that find more bugs get more runs")
 	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs and builds; 0 for one per core")
 	flags.StringVar(&f.out, "out", "simrun-out", "`folder` for seed files; created with the first file")
 	flags.StringArrayVar(&f.ignore, "ignore", nil, "do not count violations of these `rules` or properties, like LIVE/no-leader,BOUND; may be repeated")
