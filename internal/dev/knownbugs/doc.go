@@ -26,7 +26,7 @@
 //   - members: 4 bugs of membership changes in that server, with an operator.
 //   - reported: 5 more bugs in that server, from public reports.
 //   - leases: that server with a correct lease, and without faults of clocks.
-//   - races and lab: 5 races between goroutines in that server, and 10 in one with a goroutine for each call. See testdata/lab/bugs.go.
+//   - races and lab: 2 races between goroutines in that server, and 9 in one with a goroutine for each call. See testdata/lab/bugs.go.
 //   - library: 8 edits of hashicorp/raft, in the server of its example with the assertions off. library.go describes them, and the
 //     fix of the defect H3 that all suites on that library get.
 //   - hkv and ekv: 9 mistakes each, of applications on hashicorp/raft and on etcd's Raft, with their shipped settings. Each

@@ -36,9 +36,9 @@ func withCauses(server *subject, c *scenarios.Case) *scenarios.Result {
 
 func TestSearchFindsRacesAndTheirCasesRepeat(t *testing.T) {
 	enterRoot(t)
-	bugs := []string{"races/flush", "races/revoke"}
+	bugs := []string{"races/close"}
 	if testlevel.WithRepeats() {
-		bugs = append(bugs, "races/close", "races/office", "races/overlap", "lab/compact", "lab/snapindex", "lab/start")
+		bugs = append(bugs, "races/office", "lab/snapindex", "lab/start")
 	}
 	for _, bug := range bugs {
 		t.Run(bug, func(t *testing.T) {
@@ -155,7 +155,7 @@ func TestHoldsObeyExceptAndCount(t *testing.T) {
 	}
 }
 
-// A hold must end before the rules about progress and shutdown look. The server needs half of the time from SIGTERM to SIGKILL.
+// A hold must end before the rules about progress and shutdown look.
 func TestHoldsAccuseNoCorrectServer(t *testing.T) {
 	enterRoot(t)
 	s := must(selectSuites([]string{"races/none"}))[0]
@@ -163,10 +163,8 @@ func TestHoldsAccuseNoCorrectServer(t *testing.T) {
 	file.Progress, file.Recovery = 5*file.Timeout, 10*file.Timeout
 	server := must(buildSubject(t.Context(), file))
 	for _, c := range casesOf(server, "races", 4) {
-		r := must(server.runRecorded(c))
-		isKilled := hasEvent(r, "gets SIGKILL, because")
-		if len(r.violations) > 0 || r.inconclusive || isKilled {
-			t.Errorf("seed %d: inconclusive %t, killed %t, %v", c.Seed, r.inconclusive, isKilled, r.violations)
+		if r := must(server.run(c, scenarios.RunOptions{})).result; r.Verdict != scenarios.Pass {
+			t.Errorf("seed %d: %v %v", c.Seed, r.Verdict, r.Violations)
 		}
 	}
 }

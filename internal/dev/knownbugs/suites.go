@@ -62,10 +62,8 @@ func raftSuites() []suite {
 			otherFiles: map[string]string{"leaseread": "classic/leases.toml"}, // a fault of a clock would also break a correct lease
 		},
 		{name: "leases", file: "classic/leases.toml", bugs: []string{noBug}},
-		{name: "races", file: "classic/stops.toml", bugs: []string{noBug, "close", "flush", "office", "overlap", "revoke"}},
-		{name: "lab", file: "lab/cluster.toml", bugs: []string{
-			noBug, "batch", "compact", "follow", "grant", "install", "save", "send", "snapindex", "start", "win",
-		}},
+		{name: "races", file: "classic/stops.toml", bugs: []string{noBug, "close", "office"}},
+		{name: "lab", file: "lab/cluster.toml", bugs: []string{noBug, "batch", "follow", "grant", "install", "save", "send", "snapindex", "start", "win"}},
 		{name: "library", file: "library.toml", bugs: libraryBugs(), isLibrary: true, hasDefects: true},
 	}
 }

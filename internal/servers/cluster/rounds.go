@@ -296,8 +296,7 @@ func (r round) install() bool {
 	return r.show(victim, r.leader())
 }
 
-// shutDown lets the goroutines go on when the shutdown waits. The runtime releases those that are left just before the exit, when
-// the server has closed its store. The count of the line says for how many moments the shutdown may take its course.
+// shutDown lets the goroutines go on when the shutdown waits. The runtime releases those that are left just before the exit.
 func (r round) shutDown() bool {
 	victim := r.victim()
 	r.setRate(victim, 0)
@@ -311,23 +310,14 @@ func (r round) shutDown() bool {
 	r.beginPhase(victim, nemesis.Stopping)
 	n.terminate(time.Millisecond)
 	n.setAlarm()
-	unhinderedSince := r.Now()
 	r.wait(time.Duration(r.Times)*r.moment(), hasExited)
 	if r.holds.HasCaught() { // the rest of the server works on
 		r.offer(r.writeOf(1))
 		r.wait(r.timeout/2, hasExited)
 	}
 	r.holds.EndPhase()
-	if r.holds.HoldsAny(victim) {
-		unhinderedSince = r.Now()
-		if r.Has(nemesis.Waits) { // such a hold can be long, and must not use up the time for the exit
-			n.beginGrace()
-		}
-	}
 	r.goOn()
-	if r.wait(grace(r.file), hasExited) && !r.outlasted.Has(victim) {
-		r.nemesis.ShutDown(int(r.Now().Sub(unhinderedSince) / r.moment()))
-	}
+	r.wait(grace(r.file), hasExited)
 	r.wait(r.recovery(), func() bool { return r.Ready(victim) })
 	return victim != r.leader() || r.help(r.follower(), 0)
 }

@@ -12,9 +12,6 @@ import (
 // changeTerm gives the leader a successor, and lets it learn of that. A further leader then shows the harm.
 func (r round) changeTerm() bool {
 	const lastKey = 2 // it leaves the first two, which the earlier writes have
-	if r.Has(nemesis.Again) {
-		return r.leadAgain()
-	}
 	if r.Has(nemesis.AtFollower) {
 		return r.changeTermOfFollower()
 	}
@@ -84,50 +81,6 @@ func (r round) bringBack(old, successor sim.ProcID) {
 	}
 	r.calmDown(successor)
 	r.holds.EndPhase()
-}
-
-// leadAgain holds the goroutines that a step-down wakes until their server leads again. The phase lasts from before the election,
-// because a server may step down at a timeout, at a request for its vote, or at the first message of its successor.
-func (r round) leadAgain() bool {
-	old, chosen := r.leader(), r.follower()
-	r.mute(old, r.others(old))
-	r.offer(r.writeOf(0)) // its handler waits at the step-down
-	r.beginPhase(old, nemesis.Deposed)
-	if !r.helpWithout(nemesis.Setup{Steps: r.Steps &^ nemesis.RestartVoters}, chosen, faults.SideOf(old), nil) {
-		return false
-	}
-	hasWon := r.winBack(old)
-	if !hasWon && r.holds.ReleaseFirst(old) { // these have kept it from winning
-		hasWon = r.winBack(old)
-	}
-	if !hasWon {
-		return false
-	}
-	r.calmDown(old)
-	r.sleep(r.moment())
-	r.goOn()
-	hasServed := r.ask(r.writeOf(2)) && r.readAll(old)
-	if !hasServed {
-		r.nemesis.LeaderIsStuck()
-	}
-	return hasServed
-}
-
-// winBack lets an old leader catch up, and campaign without its successor. It reports whether that server has won.
-func (r round) winBack(old sim.ProcID) bool {
-	const longestCampaign = 4 // timeouts
-	r.calmDown(r.leader())
-	r.setRate(old, 0)
-	r.openGate()
-	r.request(r.writeOf(1), r.timeout)
-	r.sleep(r.timeout / 2)
-	r.holds.EndPhase()
-	if successor := r.leader(); successor != old {
-		until := r.Now().Add(longestCampaign * r.timeout)
-		r.isolate(successor)
-		r.helpWithout(r.Setup, old, faults.SideOf(successor), func() bool { return r.Now() >= until })
-	}
-	return r.leader() == old
 }
 
 // changeTermOfFollower lets only the victim hear of a write. The next leader lacks that write, unless the victim has it in time.

@@ -75,11 +75,9 @@ func (n *node) terminate(down time.Duration) {
 	n.beginGrace()
 }
 
-// beginGrace replaces an earlier time for the kill.
 func (n *node) beginGrace() {
 	k := &n.world.stage.Kernel
-	n.life.graceEnds = k.Now().Add(grace(n.world.file))
-	k.ScheduleTimer(sim.Event{At: n.life.graceEnds, To: n.Proc, Kind: eventGraceOver, Payload: uint32(n.lives)})
+	k.ScheduleTimer(sim.Event{At: k.Now().Add(grace(n.world.file)), To: n.Proc, Kind: eventGraceOver, Payload: uint32(n.lives)})
 }
 
 // grace returns the time from SIGTERM to the kill. It leaves most of the recovery to the next start.
@@ -88,9 +86,6 @@ func grace(f *clusterfile.File) time.Duration { return min(10*f.Timeout, f.Recov
 // endGrace kills a process that still runs after SIGTERM.
 func (n *node) endGrace() {
 	w, id := n.world, lifeID{server: n.Proc, life: n.lives}
-	if w.Now() < n.life.graceEnds {
-		return
-	}
 	if w.holds.Release(n.Proc) { // a hold must not use up that time
 		n.beginGrace()
 		return

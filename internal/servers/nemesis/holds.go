@@ -31,7 +31,6 @@ const (
 	Voting
 	CatchingUp
 	Stopping
-	Deposed
 	NoPhase
 )
 
@@ -41,7 +40,7 @@ func phaseRows() [NoPhase]phaseRow {
 	return [...]phaseRow{
 		{"leading", "leads"}, {"following", "follows"}, {"loaded", "gets many writes"}, {"alone", "leads and is cut off"},
 		{"returning", "learns of its successor"}, {"campaigning", "campaigns"}, {"voting", "is asked for its vote"},
-		{"catching-up", "catches up"}, {"stopping", "shuts down"}, {"deposed", "steps down"},
+		{"catching-up", "catches up"}, {"stopping", "shuts down"},
 	}
 }
 

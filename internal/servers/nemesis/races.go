@@ -59,54 +59,30 @@ func focusOnRaces() focus {
 
 // raceRounds says how far the profile has come.
 type raceRounds struct {
-	at           int64       // of all lines
-	left         []roundKind // in their order
-	hasSnapshots bool        // a round has led to one
-	stops        int         // the rounds with SIGTERM so far
-	shutdown     int         // the longest one so far, in moments
-}
-
-// roundKind is a kind of round. Each kind takes the gaps in its own turn.
-type roundKind struct {
-	purpose sim.Purpose
-	ofWoken bool // it holds only goroutines that its step-down or its shutdown wakes
-}
-
-func rounds(count int, purpose sim.Purpose) []roundKind {
-	return slices.Repeat([]roundKind{{purpose: purpose}}, count)
-}
-
-func roundsOfWoken(count int, purpose sim.Purpose) []roundKind {
-	return slices.Repeat([]roundKind{{purpose: purpose, ofWoken: true}}, count)
+	at           int64         // of all lines
+	left         []sim.Purpose // in their order
+	hasSnapshots bool          // a round has led to one
+	stops        int           // the rounds with SIGTERM so far
 }
 
 // beginRaces plans a first round without holds, in which the servers pass most of their gaps. The shutdowns come last, because a
 // restart would undo what a race has done to the memory of a server. Before them, each server leads once.
 func (p *planner) beginRaces(now int64) {
 	left := slices.Concat(
-		rounds(6, PurposeRaceTerm), roundsOfWoken(3, PurposeRaceTerm), rounds(6, PurposeRaceWrite),
-		rounds(3, PurposeRaceElection), rounds(2, PurposeRaceInstall), rounds(1, PurposeRaceVote),
+		slices.Repeat([]sim.Purpose{PurposeRaceTerm}, 6), slices.Repeat([]sim.Purpose{PurposeRaceWrite}, 6),
+		slices.Repeat([]sim.Purpose{PurposeRaceElection, PurposeRaceInstall}, 2), []sim.Purpose{PurposeRaceElection, PurposeRaceVote},
 	)
 	for i := range left {
 		other := p.words.Below(uint64(i + 1))
 		left[i], left[other] = left[other], left[i]
 	}
-	left = slices.Concat(left, rounds(len(p.servers)-1, PurposeElect), rounds(5, PurposeRaceStop), roundsOfWoken(3, PurposeRaceStop))
+	left = slices.Concat(left, slices.Repeat([]sim.Purpose{PurposeElect}, len(p.servers)-1), slices.Repeat([]sim.Purpose{PurposeRaceStop}, 5))
 	p.races = raceRounds{at: now + p.timeouts(1, 1)/2, left: left}
 	p.planSetup(PurposeRaceInstall, p.races.at, Setup{Steps: Reset | p.helpInElections(), Times: 1})
 }
 
 // ReachedSnapshot is the event of a round whose writes have led to a sign of a snapshot.
 func (n *Nemesis) ReachedSnapshot() { n.planner.races.hasSnapshots = true }
-
-// ShutDown is the event of a server that has exited, so many moments after its SIGTERM or after the end of its holds.
-func (n *Nemesis) ShutDown(moments int) {
-	n.planner.races.shutdown = max(n.planner.races.shutdown, moments)
-}
-
-// LeaderIsStuck is the event of a leader that does not respond at the end of its round. A further round would replace it, so
-// the search plans none. The usual check of liveness then decides.
-func (n *Nemesis) LeaderIsStuck() { n.planner.races.left = nil }
 
 func (p *planner) helpInElections() Steps {
 	if p.permittedSteps(Clocks) == 0 {
@@ -118,35 +94,30 @@ func (p *planner) helpInElections() Steps {
 // planNextRound leaves out the rounds that could show nothing.
 func (p *planner) planNextRound() {
 	for len(p.races.left) > 0 && len(p.setups.waiting) == 0 {
-		kind := p.races.left[0]
-		round := kind.purpose
+		round := p.races.left[0]
 		p.races.left = p.races.left[1:]
-		steps, phases := p.drawRound(kind)
-		picked := p.gaps.choose(kind, phases, &p.words)
+		steps, phases := p.drawRound(round)
+		picked := p.gaps.choose(round, phases, &p.words)
 		isNew := func(phase Phase) bool { return p.gaps.watches[phase] == 0 && !p.gaps.knowsAny(phase) }
 		isIdle := picked == nil && !slices.ContainsFunc(phases, isNew)
 		if !p.mayPlay(round) || IsRace(round) && isIdle {
 			continue
 		}
 		times := int(p.words.Between(1, 2))
-		switch round {
-		case PurposeRaceTerm: // then each of its writes has its own key, and hides no loss of another
+		if round == PurposeRaceTerm { // then each of its writes has its own key, and hides no loss of another
 			times = 1
-		case PurposeRaceStop:
-			p.races.stops++
-			if steps.Has(Waits) { // the holds outlast a shutdown that does not wait for them
-				times = min(times+p.races.shutdown, mostTimes)
-			}
 		}
 		p.planSetup(round, p.races.at, Setup{Steps: steps | p.helpInElections(), Key: p.anyKey(), Times: times})
+		if round == PurposeRaceStop {
+			p.races.stops++
+		}
 		number := p.setups.planned
-		p.gaps.rounds[number] = kind
+		p.gaps.rounds[number] = round
 		var keys []sim.Key
 		for _, t := range picked {
 			line := p.gaps.lineOf(t, number, &p.words)
 			if !slices.Contains(keys, line.Key) { // two kinds of goroutines can share a gap
 				keys = append(keys, line.Key)
-				p.gaps.triesOf(t.ordinal, kind).lines++
 				p.addHolds(p.plan(nil, line.Key, line.Value))
 			}
 		}
@@ -165,12 +136,9 @@ func (p *planner) mayPlay(round sim.Purpose) bool {
 }
 
 // drawRound returns the words of a round, and the phases in which it holds goroutines.
-func (p *planner) drawRound(round roundKind) (Steps, []Phase) {
-	switch round.purpose {
+func (p *planner) drawRound(round sim.Purpose) (Steps, []Phase) {
+	switch round {
 	case PurposeRaceTerm:
-		if round.ofWoken {
-			return Again | RestartVoters | p.onceIn(2, Previous), []Phase{Deposed}
-		}
 		return p.drawChangeOfTerm()
 	case PurposeRaceElection:
 		return p.onceIn(2, Previous) | p.onceIn(3, Waits), []Phase{Campaigning}
@@ -185,9 +153,6 @@ func (p *planner) drawRound(round roundKind) (Steps, []Phase) {
 		if ending.Has(CutFollower) {
 			ending |= Reset
 		}
-		if phase != Loaded && p.races.hasSnapshots { // a compaction overtakes the work for one write
-			steps |= p.onceIn(3, ToSnapshot)
-		}
 		return steps | ending | p.onceIn(2, Previous), []Phase{phase}
 	case PurposeRaceInstall:
 		steps := Reset | p.onceIn(2, Previous) | p.anyPermitted(0, 0, Restart)
@@ -201,13 +166,10 @@ func (p *planner) drawRound(round roundKind) (Steps, []Phase) {
 		return steps | load&ToSnapshot, []Phase{phase}
 	case PurposeRaceStop:
 		steps, phase := p.drawLoad(5)
-		switch {
-		case round.ofWoken:
-			return steps&AtFollower | Waits, []Phase{Stopping}
-		case p.words.Below(4) == 0:
+		if p.words.Below(4) == 0 {
 			return steps & AtFollower, []Phase{Stopping}
 		}
-		return steps | p.onceIn(2, Waits), []Phase{phase}
+		return steps, []Phase{phase}
 	}
 	return CatchUp | Read, nil
 }
@@ -253,12 +215,12 @@ func raceFaults() (all []ownFault) {
 		words Steps
 		doc   string
 	}{
-		{"race-term", LoneWrites | Behind | Serve | Read | HearsVotes | HearsAppends | Swap | Twice | Waits | AtFollower | Again | RestartVoters, "the leader loses its term, and comes back"},
+		{"race-term", LoneWrites | Behind | Serve | Read | HearsVotes | HearsAppends | Swap | Twice | Waits | AtFollower, "the leader loses its term, and comes back"},
 		{"race-election", Waits, "a candidate is overtaken by another one"},
 		{"race-vote", 0, "a follower gets two requests for its vote in one term"},
 		{"race-write", ofLoad | Restart | CutFollower | Reset, "further writes follow a write"},
 		{"race-install", ToSnapshot | Restart | Reset, "a follower misses many writes, and catches up"},
-		{"race-stop", ofLoad | Waits, "a server gets SIGTERM during its work"},
+		{"race-stop", ofLoad, "a server gets SIGTERM during its work"},
 	} {
 		all = append(all, ownFault{spec: sim.Spec{
 			Purpose: PurposeRaceTerm + sim.Purpose(i), Name: row.name, Fault: true, Timed: true, Fields: sim.FieldOrdinal,

@@ -100,8 +100,7 @@ func TestEachHundredSeedsHaveTheShares(t *testing.T) {
 	for first := uint64(0); first < 3000; first += 100 {
 		runs := map[string]int64{}
 		for seed := first; seed < first+100; seed++ {
-			profile, _ := knobs(seed).profileByShares(f)
-			runs[profile.Name]++
+			runs[knobs(seed).profileByShares(f).Name]++
 		}
 		for name, weight := range weights {
 			if max(runs[name]-weight, weight-runs[name]) > 3 {

@@ -48,7 +48,7 @@ func main() {
 	log.Println("listening for peers")
 	go s.tick()
 	if c.stops {
-		go s.stopAtSIGTERM()
+		go s.transport.stopAtSIGTERM(c.bug == bugClose)
 	}
 	log.Println("serving clients")
 	must(http.ListenAndServe(c.name+clientPort, s.routes()))
@@ -59,7 +59,7 @@ func parseFlags() (c config) {
 	peers := flag.String("peers", "", "the names of the others, with commas")
 	flag.BoolVar(&c.joins, "join", false, "with an empty disk, wait until the leader adds this server")
 	flag.BoolVar(&c.leases, "leases", false, "read under a leader lease; -bug=leaseread implies it")
-	flag.BoolVar(&c.stops, "stops", false, "handle SIGTERM, and give each leadership a goroutine")
+	flag.BoolVar(&c.stops, "stops", false, "handle SIGTERM")
 	name := flag.String("bug", string(bugNone), "the bug to switch on")
 	flag.IntVar(&c.snapshotEvery, "snapshot", 10, "entries between two snapshots")
 	flag.IntVar(&c.batch, "batch", 64, "the most entries of a message")

@@ -3,8 +3,11 @@ package main
 import (
 	"encoding/json"
 	"net"
+	"os"
+	"os/signal"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 )
 
@@ -13,6 +16,7 @@ const (
 	queueLength = 64
 	maxAge      = 3 * time.Second // of a connection
 	maxSilence  = time.Second     // of a peer, before its connections count as broken
+	cleanUp     = 100 * time.Millisecond
 )
 
 // transport may lose, delay and reorder messages.
@@ -45,13 +49,18 @@ func (t *transport) start(name string, peers []string, deliver func(message)) {
 	}()
 }
 
-func (t *transport) stop(closesQueues bool) {
+func (t *transport) stopAtSIGTERM(closesQueues bool) {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGTERM)
+	<-signals
 	t.stopping.Store(true)
 	if closesQueues {
 		for _, queue := range t.queues {
 			close(queue)
 		}
 	}
+	time.Sleep(cleanUp)
+	os.Exit(0)
 }
 
 func (t *transport) send(peer string, m message) {

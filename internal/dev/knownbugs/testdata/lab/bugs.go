@@ -13,7 +13,6 @@ const (
 	bugBatch     = "batch"     // each batch of committed entries has its own goroutine
 	bugSnapIndex = "snapindex" // a snapshot takes its data in one critical section, and its index in the next
 	bugInstall   = "install"   // a received snapshot goes to the service in its own goroutine
-	bugCompact   = "compact"   // a leader checks that its log has an entry in one critical section, and reads that entry in the next
 )
 
 var bug = flag.String("bug", "none", "the race to switch on")

@@ -219,14 +219,6 @@ func (rf *raft) replicate(peer string, term int) {
 	if snap := rf.Snap; a.Index < snap.Index {
 		a.Kind, a.Snap, a.Index = "snapshot", &snap, snap.Index
 	} else {
-		if *bug == bugCompact {
-			rf.mu.Unlock()
-			rf.mu.Lock()
-			if rf.role != leader || rf.Term != term {
-				rf.mu.Unlock()
-				return
-			}
-		}
 		a.Last, a.Entries = rf.termAt(a.Index), slices.Clone(rf.Log[a.Index-rf.Snap.Index:])
 	}
 	rf.mu.Unlock()
